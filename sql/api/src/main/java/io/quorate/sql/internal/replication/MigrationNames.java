@@ -11,7 +11,7 @@ public final class MigrationNames {
     /// The `application_name` of the commands. It counts as [#MAINTENANCE_SETTING], which those of release 0.5.0 do not set.
     public static final String APPLICATION = "quorate migrate";
 
-    /// The setting by which a session that a superuser has opened may write to a standby.
+    /// The setting by which a session that a superuser has opened may change the rows of a standby.
     public static final String MAINTENANCE_SETTING = "quorate_migrate.maintenance";
 
     /// The setting by which `pg_sequences` shows the positions that are logged ahead. Reading the exact ones takes each

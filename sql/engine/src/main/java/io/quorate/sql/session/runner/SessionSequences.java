@@ -333,6 +333,7 @@ public final class SessionSequences {
     /// Locks the sequence, and returns its newest definition.
     private SequenceDescriptor lockToWrite(String function, SequenceDescriptor sequence) {
         if (session.transactions().active().isReadOnly()
+                && !session.transactions().active().changesStandbySchema()
                 && !Schema.isTemporary(sequence.schema())) {
             throw session.transactions().active().readOnlyError("execute " + function);
         }

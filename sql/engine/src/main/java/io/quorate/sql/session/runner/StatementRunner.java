@@ -274,9 +274,6 @@ public final class StatementRunner {
 
     /// Runs a DDL statement in the session's transaction, again if a concurrent change has outdated what it looked up.
     public <T> T changeSchema(Supplier<T> statement) {
-        if (transactions.active().isOnStandby()) {
-            throw transactions.active().readOnlyError("change the schema");
-        }
         SchemaTransaction changes = starter.changes();
         transactions.clock().beginStatement();
         boolean hasListed = transactions.writerId().beginWrite();
@@ -291,7 +288,7 @@ public final class StatementRunner {
                                 Runnable resumeAgeLimit = changes.transaction().suspendAgeLimit();
                                 isChangingSchema = true;
                                 try {
-                                    return changes.runStatement(statement);
+                                    return changes.runStatement(() -> guarded(statement, changes));
                                 } finally {
                                     isChangingSchema = isNested;
                                     resumeAgeLimit.run();
@@ -308,6 +305,18 @@ public final class StatementRunner {
                         });
         transactions.deferred().removeDropped(changes::known);
         transactions.writerId().endStatement(changes.transaction(), hasListed);
+        return result;
+    }
+
+    /// Runs a DDL statement. On a standby it fails if it has changed more than temporary objects without being allowed to.
+    private <T> T guarded(Supplier<T> statement, SchemaTransaction changes) {
+        int editsBefore = changes.mark().edits();
+        T result = statement.get();
+        if (changes.mark().edits() != editsBefore
+                && transactions.active().isOnStandby()
+                && !transactions.active().changesStandbySchema()) {
+            throw transactions.active().readOnlyError("change the schema");
+        }
         return result;
     }
 
@@ -514,6 +523,7 @@ public final class StatementRunner {
         PhysicalPlan physical = plan.physical();
         RowStatement statement = new RowStatement(_ -> plan, parameters, null);
         if (physical.kind() == PhysicalPlan.Kind.SELECT && physical.writes()) {
+            visibleSchema.requireWritable(physical, "a query that locks or changes rows");
             return new FinishedQuery(change(statement, false));
         }
         SchemaTransaction changes = starter.changes();

@@ -5,11 +5,11 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The storage transaction that a session's statements use now, with its modes and schema changes. [TransactionStarter] sets
@@ -20,6 +20,9 @@ public final class ActiveTransaction {
 
     /// Whether the transaction began under the [StandbyGuard]. It then stays read-only.
     private boolean beganOnStandby;
+
+    /// Whether a statement runs that may change a standby's schema.
+    private boolean changesStandbySchema;
 
     private @Nullable InternalTransaction transaction;
 
@@ -80,13 +83,36 @@ public final class ActiveTransaction {
         return isDeclaredReadOnly() || isOnStandby();
     }
 
-    private boolean isDeclaredReadOnly() {
+    /// Whether the transaction would be read-only in a database that is no standby.
+    public boolean isDeclaredReadOnly() {
         return snapshot == Snapshot.AS_OF || settings.forStatements().isReadOnly();
     }
 
     /// Whether the transaction is read-only because of the [StandbyGuard].
     public boolean isOnStandby() {
         return (transaction != null && beganOnStandby) || standby.refusesWrites();
+    }
+
+    /// Whether the session may repeat a schema change of the primary on a standby.
+    public boolean mayChangeStandbySchema() {
+        return !isDeclaredReadOnly() && standby.allowsSchemaChanges();
+    }
+
+    /// Runs a statement that may change a standby's schema, and draw values for a new column.
+    /// The statements inside it still cannot change rows.
+    public <T> T changingStandbySchema(Supplier<T> statement) {
+        boolean before = changesStandbySchema;
+        changesStandbySchema = true;
+        try {
+            return statement.get();
+        } finally {
+            changesStandbySchema = before;
+        }
+    }
+
+    /// Whether the running statement is that of [#changingStandbySchema].
+    public boolean changesStandbySchema() {
+        return changesStandbySchema;
     }
 
     /// Returns whether a transaction that begins now is read-only, and fixes a standby's part in that.
@@ -104,8 +130,7 @@ public final class ActiveTransaction {
         return isOnStandby()
                 ? error.withDetail("The database is a standby.")
                         .withHint(
-                                "Write to the primary, or run quorate standby promote. To repeat a schema change of the primary, a superuser sets %s = on."
-                                        .formatted(MigrationNames.MAINTENANCE_SETTING))
+                                "Write to the primary, or run quorate standby promote. To repeat a schema change of the primary, first SET default_transaction_read_only = off.")
                 : error;
     }
 

@@ -231,7 +231,9 @@ public final class ReadLocks {
     /// Makes the transaction a writer, before a statement that writes or locks rows, or changes the schema. Waits for open
     /// schema changes of the relations that it has read, and throws SERIALIZATION_FAILURE if one has outdated a read.
     public void beginWriting() {
-        if (isWriter || active.isReadOnly() || active.readsPast()) {
+        if (isWriter
+                || (active.isReadOnly() && !active.changesStandbySchema())
+                || active.readsPast()) {
             return;
         }
         long waits = locks.waits();

@@ -3,6 +3,7 @@ package io.quorate.sql.session.transaction;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Subscription;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.session.setting.Settings;
@@ -10,6 +11,8 @@ import io.quorate.sql.session.setting.Settings;
 /// Tells whether a session may not write because its database is a standby. It asks the node's
 /// newest catalog, so it also covers a session that is older than the standby or its promotion.
 public final class StandbyGuard {
+    private static final String READ_ONLY_DEFAULT = "default_transaction_read_only";
+
     private final SchemaManager schemas;
     private final Settings settings;
     private final long database;
@@ -37,6 +40,12 @@ public final class StandbyGuard {
         return !isExempt && isStandby(catalog) && !isMaintenance(catalog);
     }
 
+    /// Whether the session has turned the database's read-only default off, as it must to repeat a
+    /// schema change of the primary.
+    boolean allowsSchemaChanges() {
+        return "off".equals(settings.get(READ_ONLY_DEFAULT));
+    }
+
     private boolean isMaintenance(Catalog catalog) {
         return (settings.isOn(MigrationNames.MAINTENANCE_SETTING)
                         || MigrationNames.APPLICATION.equals(settings.get("application_name")))
@@ -45,6 +54,17 @@ public final class StandbyGuard {
 
     private boolean isStandby(Catalog catalog) {
         DatabaseDescriptor found = catalog.database(database);
-        return found != null && found.settings().containsKey(MigrationNames.STANDBY_SETTING);
+        String recorded =
+                found == null ? null : found.settings().get(MigrationNames.STANDBY_SETTING);
+        if (found == null || recorded == null) {
+            return false;
+        }
+        if ("on".equals(found.settings().get(READ_ONLY_DEFAULT))) {
+            return true;
+        }
+        // Under release 0.5.0, a database that was made writable by hand kept its setting.
+        Subscription stream =
+                Subscription.find(recorded.split(" ", 2)[0], catalog.schema(database));
+        return stream != null && stream.isEnabled();
     }
 }

@@ -262,8 +262,11 @@ public final class TransactionStarter {
     private TransactionOptions options(boolean autocommit, LockMode mode) {
         long lockTimeoutMillis = settings.forStatements().lockTimeoutMillis();
         boolean isReadOnly = active.beginsReadOnly();
-        if (isReadOnly && visibleSchema.schema().temporaryNamespace() != null) {
-            // It may write temporary tables, which nobody else sees, so nothing needs validation.
+        if (isReadOnly
+                && (visibleSchema.schema().temporaryNamespace() != null
+                        || !active.isDeclaredReadOnly())) {
+            // It may write temporary tables or a standby's schema, but no shared rows, so nothing
+            // needs validation.
             Isolation weaker =
                     active.isolation() == Isolation.SERIALIZABLE
                             ? Isolation.REPEATABLE_READ

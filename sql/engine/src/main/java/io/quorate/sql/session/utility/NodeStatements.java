@@ -229,7 +229,7 @@ final class NodeStatements {
                     ErrorCode.ACTIVE_SQL_TRANSACTION,
                     command + " cannot run inside a transaction block");
         }
-        if (active.isReadOnly()) {
+        if (active.isDeclaredReadOnly()) {
             throw new QuorateException(
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute " + command + " in a read-only transaction");

@@ -53,6 +53,7 @@ import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.Timestamp;
@@ -60,6 +61,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares any statement and makes its portal. One without a plan is a utility statement, and goes to the class of its
@@ -191,6 +193,9 @@ public final class StatementDispatcher implements ClientStatements {
 
     /// Runs a schema change that has no SQL form, as a statement of the session's transaction.
     public void applySchemaChange(String description, Consumer<DdlSession> change) {
+        if (transactions.active().isOnStandby()) {
+            throw transactions.active().readOnlyError("change the schema");
+        }
         SchemaChange ddl = schemaChange(runner.beginUtility());
         audit.run(
                 description,
@@ -247,11 +252,27 @@ public final class StatementDispatcher implements ClientStatements {
 
     private UtilityResult authorizeAndDispatch(StatementHandle handle, @Nullable Object[] values) {
         Statement statement = handle.statement();
-        if (transactions.active().isReadOnly() && StatementKinds.changesSchema(statement)) {
-            throw transactions.active().readOnlyError("change the schema");
+        ActiveTransaction active = transactions.active();
+        if (active.isDeclaredReadOnly() && StatementKinds.changesSchema(statement)) {
+            throw active.readOnlyError("change the schema");
         }
-        session.authorize(statement, session.schema(), session.searchPath());
-        return dispatch(handle, values, runner.beginUtility());
+        Supplier<UtilityResult> work =
+                () -> {
+                    session.authorize(statement, session.schema(), session.searchPath());
+                    return dispatch(handle, values, runner.beginUtility());
+                };
+        if (!StatementKinds.writesCatalog(statement) || !active.isOnStandby()) {
+            return work.get();
+        }
+        if (active.mayChangeStandbySchema() && !StatementKinds.replacesRows(statement)) {
+            return active.changingStandbySchema(work);
+        }
+        if (!StatementKinds.mayApplyToTemporaryTable(
+                statement, session.schema().temporaryNamespace() != null)) {
+            throw active.readOnlyError("change the schema");
+        }
+        // The runner refuses it if its table is shared.
+        return work.get();
     }
 
     private UtilityResult dispatch(

@@ -137,18 +137,25 @@ final class VacuumStatements {
             // Plans use the statistics of its partitions.
             return;
         }
-        if (Schema.isTemporary(table.schema()) || active.hasChanged(table)) {
-            runner.changeSchema(() -> {
-                statistics.analyzeWithin(
-                        table, columnIds, starter.changes(), session.principal().sessionUser());
-                return table;
-            });
+        if (Schema.isTemporary(table.schema())) {
+            analyzeWithin(table, columnIds);
+        } else if (active.hasChanged(table)) {
+            // On a standby, the statistics are part of a schema change that was allowed.
+            active.changingStandbySchema(() -> analyzeWithin(table, columnIds));
         } else {
             InternalTransaction reader =
                     active.hasSnapshot() ? starter.forStatement(session.schema()) : null;
             statistics.analyze(
                     table, columnIds, reader, publisher, session.principal().sessionUser());
         }
+    }
+
+    private TableDescriptor analyzeWithin(TableDescriptor table, Set<Integer> columnIds) {
+        return runner.changeSchema(() -> {
+            statistics.analyzeWithin(
+                    table, columnIds, starter.changes(), session.principal().sessionUser());
+            return table;
+        });
     }
 
     private static int columnId(TableDescriptor table, Name name) {

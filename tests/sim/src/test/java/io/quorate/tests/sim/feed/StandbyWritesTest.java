@@ -12,19 +12,23 @@ import io.quorate.tests.sim.schema.Gateways;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// A standby refuses each kind of write on each node, from its setting until its promotion.
+/// A standby refuses each kind of write on each node until its promotion. Temporary tables and
+/// deliberate schema changes work.
 class StandbyWritesTest {
     private static final String SCHEMA =
             """
             CREATE TABLE t (k int PRIMARY KEY, v text); INSERT INTO t VALUES (1, 'sent'); CREATE SEQUENCE s; \
+            CREATE MATERIALIZED VIEW old AS SELECT 1; CREATE TABLE other AS SELECT 1 AS k; \
             CREATE MATERIALIZED VIEW m AS TABLE t; SELECT lo_from_bytea(7, 'old'); CREATE ROLE ann LOGIN; GRANT ALL ON t TO ann; \
             CREATE PROCEDURE put() LANGUAGE plpgsql AS 'BEGIN UPDATE t SET v = ''own'' WHERE k = 1;END'; \
             CREATE PROCEDURE reopen() LANGUAGE plpgsql AS 'BEGIN COMMIT;SET TRANSACTION READ WRITE;CALL put();END'; \
             CREATE FUNCTION definer() RETURNS int SECURITY DEFINER LANGUAGE sql AS 'DELETE FROM t WHERE k = 1 RETURNING k'\
             """;
 
+    private static final String READ_ONLY = "default_transaction_read_only";
     private static final String UPDATE = "UPDATE t SET v = 'own' WHERE k = 1";
 
     private static final List<String> WRITES =
@@ -37,12 +41,10 @@ class StandbyWritesTest {
                     "SELECT * FROM t WHERE k = 1 FOR UPDATE",
                     "COPY t FROM STDIN",
                     "TRUNCATE t",
-                    "CREATE TABLE u (k int)",
-                    "SELECT 1 AS k INTO u",
-                    "CREATE INDEX CONCURRENTLY ON t (v)",
-                    "REINDEX TABLE t",
-                    "REFRESH MATERIALIZED VIEW m",
-                    "GRANT ALL ON s TO ann",
+                    "FLASHBACK TABLE t TO BEFORE TRUNCATE",
+                    "CREATE TABLE w AS WITH gone AS (DELETE FROM t RETURNING k) TABLE gone",
+                    "CREATE TEMP TABLE w AS WITH gone AS (DELETE FROM t RETURNING k) TABLE gone",
+                    "CREATE TEMP TABLE w AS SELECT definer()",
                     "SELECT nextval('s')",
                     "SELECT setval('s', 5)",
                     "SELECT lo_put(7, 0, 'new')",
@@ -51,6 +53,27 @@ class StandbyWritesTest {
                     "SELECT definer()",
                     "CALL put()",
                     "DO 'BEGIN CALL put();END'");
+
+    /// A script of release 0.5.0 runs these after `SET default_transaction_read_only = off`.
+    private static final List<String> SCHEMA_CHANGES =
+            List.of(
+                    "CREATE TABLE u (k int)",
+                    "SELECT 1 AS k INTO u2",
+                    "ALTER TABLE t ADD n serial",
+                    "ALTER TABLE other ALTER k TYPE text",
+                    "CREATE UNIQUE INDEX ON m (k)",
+                    "REINDEX TABLE t",
+                    "REFRESH MATERIALIZED VIEW m",
+                    "GRANT ALL ON s TO ann",
+                    "ALTER ROLE ann CONNECTION LIMIT 9",
+                    "DO 'BEGIN CREATE TABLE u3 ();END'",
+                    "DROP MATERIALIZED VIEW old");
+
+    private static final String TEMPORARY =
+            """
+            DROP TABLE IF EXISTS report; CREATE TEMP TABLE report AS TABLE t; CREATE INDEX ON report (k); INSERT INTO report VALUES (2); \
+            ANALYZE report; TRUNCATE report; DROP TABLE report\
+            """;
 
     @Test
     void refusesWritesUntilItIsPromoted() {
@@ -83,8 +106,16 @@ class StandbyWritesTest {
             earlier.execute("UPDATE t SET v = 'sent' WHERE k = 1");
         }
         admin.execute("ALTER DATABASE standby SET quorate_migrate.standby = 's '");
+        admin.execute("ALTER DATABASE standby SET " + READ_ONLY + " = on");
         for (SqlConversation session : sessions) {
-            session.execute("SET default_transaction_read_only = off");
+            session.execute("SET " + READ_ONLY + " = on");
+            assertAllRefusedInReadWrite(session);
+            assertRefused(session, "CREATE INDEX CONCURRENTLY ON t (v)");
+            FeedWorkload.script(session, "BEGIN READ WRITE; TABLE t; " + TEMPORARY + "; COMMIT");
+            assertAllRefusedInReadWrite(session);
+
+            session.execute("SET " + READ_ONLY + " = off");
+            FeedWorkload.script(session, TEMPORARY);
             WRITES.forEach(write -> assertRefused(session, write));
             assertRefused(session, "CALL reopen()");
             for (String opening :
@@ -102,7 +133,19 @@ class StandbyWritesTest {
                     session, "ANALYZE t; PREPARE p (int) AS SELECT $1; EXECUTE p (1); DISCARD ALL");
         }
 
-        FeedWorkload.script(first, "SET quorate_migrate.maintenance = on; CREATE INDEX ON t (v)");
+        SCHEMA_CHANGES.forEach(first::execute);
+        FeedWorkload.script(
+                first,
+                """
+                CREATE INDEX CONCURRENTLY ON t (v); REFRESH MATERIALIZED VIEW CONCURRENTLY m; \
+                BEGIN ISOLATION LEVEL SERIALIZABLE; TABLE t; ALTER TABLE t ADD c int; ANALYZE t; COMMIT; \
+                BEGIN; ALTER TABLE t DROP c\
+                """);
+        assertRefused(first, UPDATE);
+        first.execute("ROLLBACK");
+        assertThat(text(first, "SELECT (n, c)::text FROM t")).isEqualTo("(1,)");
+
+        FeedWorkload.script(first, "SET quorate_migrate.maintenance = on; TRUNCATE u");
         first.execute("RESET quorate_migrate.maintenance");
         for (SqlConversation olderCommand : sessions) {
             olderCommand.execute("SET application_name = 'quorate migrate'");
@@ -112,11 +155,14 @@ class StandbyWritesTest {
         try (SqlConversation ann =
                 new SqlConversation(engines.getFirst().open("ann", "standby", Map.of()))) {
             ann.execute("SET quorate_migrate.maintenance = on");
+            ann.execute("SET application_name = 'quorate migrate'");
+            ann.execute("SET " + READ_ONLY + " = off");
             assertRefused(ann, UPDATE);
         }
 
         FeedWorkload.script(first, "BEGIN; TABLE t");
-        admin.execute("ALTER DATABASE standby RESET quorate_migrate.standby");
+        // Under release 0.5.0, this made a restored backup of a standby writable.
+        admin.execute("ALTER DATABASE standby RESET " + READ_ONLY);
         assertRefused(first, UPDATE);
         first.execute("ROLLBACK");
         assertThat(text(first, "SELECT v || nextval('s') || lo_get(7) FROM t"))
@@ -124,6 +170,14 @@ class StandbyWritesTest {
         for (SqlConversation session : sessions) {
             session.execute(UPDATE);
             assertThat(text(session, "SHOW in_hot_standby")).isEqualTo("off");
+        }
+    }
+
+    private static void assertAllRefusedInReadWrite(SqlConversation session) {
+        for (String write : Stream.concat(WRITES.stream(), SCHEMA_CHANGES.stream()).toList()) {
+            session.execute("BEGIN READ WRITE");
+            assertRefused(session, write);
+            session.execute("ROLLBACK");
         }
     }
 
