@@ -1,7 +1,6 @@
 package io.quorate.server.migrate;
 
 import io.quorate.common.error.ErrorCode;
-import io.quorate.server.migrate.rows.ChangeTracker;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
 import io.quorate.server.migrate.side.SourceTable;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The last step in either direction, while the application is stopped: it locks the side that is left, copies what the stream does
@@ -42,8 +42,12 @@ record Cutover(Move move, Set<String> recopied) {
             replication.catchUp();
             lock.acquire();
             replication.catchUp(lock::requireHeld);
-            RowComparison rows =
-                    equalize(sides, replication.completeTables(), lock, move.tracker());
+            Sequences.copy(sides);
+            RowComparison rows = new RowComparison(sides);
+            rows.resume(move.tracker());
+            rows.whileLocked(lock, copiedUnlessAmong(replication.completeTables()));
+            lock.requireUnwritten();
+            rows.requireEqual();
             String largeObjects = LargeObjectCopy.whileLocked(lock, sides);
             last.refreshViews(to, move.out());
             List<String> identities = reverse == null ? List.of() : back.prepare(reverse);
@@ -117,7 +121,7 @@ record Cutover(Move move, Set<String> recopied) {
         warnOfClients(move.forward());
     }
 
-    /// Ends the reverse stream, so that the application can return to the source. It copies what a broken stream has missed.
+    /// Ends the reverse stream, so that the application can return to the source. It needs no working stream.
     void revert() throws SQLException, IOException, InterruptedException {
         Direction sides = move.backward();
         ReverseStream back = new ReverseStream(move);
@@ -135,7 +139,7 @@ record Cutover(Move move, Set<String> recopied) {
                     .accept(
                             "In the lines on data, the source is Quorate and the target is PostgreSQL");
             Replication.requireKnown(recopied, SourceTable.all(sides.source()));
-            equalize(sides, drain(back.replication(), lock), lock, null);
+            returnRows(sides, back.replication(), lock);
             LargeObjectCopy.whileLocked(lock, sides);
             LastStatements.of(schema, sides).refreshViews(sides.target(), move.out());
             definitions.requireEqual();
@@ -145,7 +149,8 @@ record Cutover(Move move, Set<String> recopied) {
         back.drop();
     }
 
-    /// Whether this source has subscribed to the target. The publication outlasts a subscription that [#drain] or the user has dropped.
+    /// Whether this source has subscribed to the target. The publication outlasts a subscription that [#returnRows] or the user
+    /// has dropped.
     private boolean wasFollowed(Replication back) throws SQLException {
         if (back.exists()) {
             return true;
@@ -156,38 +161,72 @@ record Cutover(Move move, Set<String> recopied) {
                 && compared.identity().equals(SourceFingerprint.identityOf(move.from()));
     }
 
-    /// Acquires the lock, and returns the tables that the reverse stream has brought up to date. A stream that does not get there is
-    /// ended, so that it cannot apply old changes to the copies.
-    private Set<String> drain(Replication back, SourceLock lock) throws SQLException {
+    /// Acquires the lock, and returns only if the rows and sequences of both sides are equal.
+    ///
+    /// The follower changes in one transaction, which keeps its other writers out. That also drops a stream that has not caught
+    /// up, which could otherwise apply old changes to the new rows. So a failure leaves both the rows and the stream as they were.
+    private void returnRows(Direction sides, Replication back, SourceLock lock)
+            throws SQLException, InterruptedException {
         boolean works = back.tryCatchUp(() -> {});
         lock.acquire();
-        if (works && back.tryCatchUp(lock::requireHeld)) {
-            return back.completeTables();
+        boolean isCurrent = works && back.tryCatchUp(lock::requireHeld);
+        Predicate<SourceTable> isCopied =
+                copiedUnlessAmong(isCurrent ? back.completeTables() : back.publishedTables());
+        SqlClient follower = sides.target();
+        follower.beginLongTransaction();
+        if (!isCurrent) {
+            move.out().accept("WARNING: the reverse stream has stopped");
+            back.unsubscribe();
         }
-        move.out()
-                .accept(
-                        "WARNING: the reverse stream has stopped. Each table that differs is copied, which discards what others have written to it in PostgreSQL");
-        back.unsubscribe();
-        return Set.of();
+        keepWritersOut(follower);
+        RowComparison rows = new RowComparison(sides);
+        rows.whileLocked(lock, isCopied);
+        lock.requireUnwritten();
+        if (!isCurrent) {
+            requireNothingMissed(rows.mayDiffer(isCopied));
+        }
+        rows.requireEqual();
+        Sequences.copy(sides);
+        follower.commitLongTransaction();
     }
 
-    /// Returns only if the rows and sequences of both sides are equal.
-    ///
-    /// @param complete the tables of which the stream has brought every change. The others are copied if they differ
-    private RowComparison equalize(
-            Direction sides, Set<String> complete, SourceLock lock, @Nullable ChangeTracker tracker)
-            throws SQLException, InterruptedException {
-        Sequences.copy(sides);
-        RowComparison rows = new RowComparison(sides);
-        if (tracker != null) {
-            rows.resume(tracker);
+    private static void keepWritersOut(SqlClient side) throws SQLException {
+        List<String> tables =
+                side.column(
+                        SourceTable.RELATIONS
+                                + "SELECT name FROM relation WHERE relkind = 'r' AND has_table_privilege(oid, 'UPDATE, DELETE, TRUNCATE')");
+        if (tables.isEmpty()) {
+            return;
         }
-        rows.whileLocked(
-                lock,
-                table -> !complete.contains(table.sqlName()) || recopied.contains(table.name()));
-        lock.requireUnwritten();
-        rows.requireEqual();
-        return rows;
+        try {
+            side.execute(
+                    "LOCK TABLE ONLY "
+                            + String.join(", ONLY ", tables)
+                            + " IN SHARE ROW EXCLUSIVE MODE");
+        } catch (SQLException failure) {
+            if (ErrorCode.LOCK_NOT_AVAILABLE.sqlState().equals(failure.getSQLState())) {
+                throw new IllegalStateException(
+                        "a writer or VACUUM holds a table in PostgreSQL, as pg_locks shows\nEnd it, and repeat this command.",
+                        failure);
+            }
+            throw failure;
+        }
+    }
+
+    /// A change that the stream has missed looks like a write of another client in PostgreSQL, so only the user can decide to copy.
+    private static void requireNothingMissed(List<String> tables) {
+        if (!tables.isEmpty()) {
+            throw new IllegalStateException(
+                    "these tables differ or are not compared, and no row was changed: "
+                            + String.join(", ", tables)
+                            + "\nTo copy them, which discards what others have written to them in PostgreSQL, add --recopy "
+                            + String.join(" --recopy ", tables));
+        }
+    }
+
+    /// Tells which tables are copied if they differ: those that are named, and those whose changes are not all streamed.
+    private Predicate<SourceTable> copiedUnlessAmong(Set<String> streamed) {
+        return table -> !streamed.contains(table.sqlName()) || recopied.contains(table.name());
     }
 
     /// The reverse stream starts last, or its changes would come back.

@@ -27,7 +27,8 @@ final class Findings {
     }
 
     /// @param statement its [Dump#summary]
-    record Refusal(String statement, String reason) {
+    /// @param text the whole statement, which may have a password
+    record Refusal(String statement, String reason, String text) {
         String object() {
             return Dump.subject(statement);
         }
@@ -36,13 +37,14 @@ final class Findings {
             return statement + ": " + reason;
         }
 
+        /// Every user can read the hash of these facts, so it must not help to guess a password.
+        String facts() {
+            return "refused " + Dump.withoutPasswords(text);
+        }
+
         Difference asDifference(Difference.Kind kind) {
             return new Difference(
-                    object(),
-                    "Quorate refuses " + description(),
-                    "refused " + statement,
-                    kind,
-                    false);
+                    object(), "Quorate refuses " + description(), facts(), kind, false);
         }
 
         private boolean isAcceptedBy(Consent consent) {
@@ -58,8 +60,12 @@ final class Findings {
     private final Set<Refusal> refusals = new LinkedHashSet<>();
 
     void add(Kind kind, String message, String object) {
+        add(kind, message, object, object);
+    }
+
+    private void add(Kind kind, String message, String object, String text) {
         if (kind == Kind.REFUSED) {
-            refusals.add(new Refusal(object, message));
+            refusals.add(new Refusal(object, message, text));
         }
         found.computeIfAbsent(kind, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(message, _ -> new LinkedHashSet<>())
@@ -69,6 +75,11 @@ final class Findings {
     /// Records a failure, or throws it if it says nothing about the object.
     void add(Kind kind, SQLException failure, String object) throws SQLException {
         add(kind, reasonOf(failure), object);
+    }
+
+    /// Records the failure of a dumped statement, or throws it if it says nothing about the statement.
+    void addStatement(Kind kind, SQLException failure, String dumped) throws SQLException {
+        add(kind, reasonOf(failure), Dump.summary(dumped), dumped);
     }
 
     private static String reasonOf(SQLException failure) throws SQLException {
@@ -91,10 +102,10 @@ final class Findings {
             String object = Dump.summary(dumped);
             if (restrictions.noteRefused(dumped, failure, client)) {
                 // It needs the consent to both kinds, but is listed only once.
-                refusals.add(new Refusal(object, reason));
+                refusals.add(new Refusal(object, reason, dumped));
                 add(Kind.ACCESS, "a statement that may limit access is refused: " + reason, object);
             } else {
-                add(Kind.REFUSED, reason, object);
+                add(Kind.REFUSED, reason, object, dumped);
             }
             return false;
         }

@@ -215,9 +215,16 @@ final class Replication {
 
     /// The [SourceTable#sqlName] of each table of which every change is streamed.
     Set<String> completeTables() throws SQLException {
-        Map<String, String> published = publications();
         return subscribedTables().stream()
-                .filter(table -> name.equals(published.get(table)))
+                .filter(publishedTables()::contains)
+                .collect(Collectors.toSet());
+    }
+
+    /// The [SourceTable#sqlName] of each table of which every change is published.
+    Set<String> publishedTables() throws SQLException {
+        return publications().entrySet().stream()
+                .filter(table -> table.getValue().equals(name))
+                .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 

@@ -134,9 +134,7 @@ final class RowComparison {
                     isCopied.test(table)
                             ? compareAll(table)
                             : compare(table, sides.source(), sides.target(), Set.of());
-            boolean mayDiffer =
-                    !outcome.result.isEqual()
-                            || !table.columns().containsAll(table.writtenColumns());
+            boolean mayDiffer = !outcome.result.isEqual() || !isComparedWholly(table);
             if (mayDiffer && isCopied.test(table)) {
                 replaceRows(table);
                 reportExamples(outcome.result);
@@ -148,6 +146,20 @@ final class RowComparison {
             }
         }
         reportSurplusTables();
+    }
+
+    /// Of the tables that [#whileLocked] may not copy, returns those that differ or are not compared in all written columns.
+    List<String> mayDiffer(Predicate<SourceTable> isCopied) {
+        return tables.stream()
+                .filter(isCopied.negate())
+                .filter(table -> different.contains(table.name()) || !isComparedWholly(table))
+                .map(SourceTable::name)
+                .toList();
+    }
+
+    private boolean isComparedWholly(SourceTable table) {
+        return !sides.consent().acceptsRowsOf(table)
+                && table.columns().containsAll(table.writtenColumns());
     }
 
     /// A table that only the target has must be empty if it was streamed, or if its rows would show in a table of the source.
@@ -279,6 +291,6 @@ final class RowComparison {
         target.beginAsSubscriber();
         target.execute(emptying + table.sqlName());
         table.copy(sides.source(), target, "");
-        target.execute("COMMIT");
+        target.endAsSubscriber();
     }
 }

@@ -37,6 +37,12 @@ final class SchemaComparison {
     private static final String IN_SOURCE = "only the source has ";
     private static final String IN_TARGET = "only the target has ";
 
+    /// Marks a baseline that has the whole text of each refused statement. One of release 0.5.0 has only its beginning.
+    private static final String HAS_REFUSED_TEXTS = "the texts of refusals";
+
+    /// In a baseline, precedes the name of an object of which `start` has left a statement behind.
+    private static final String LEFT_BEHIND = "left behind ";
+
     /// Quorate's own storage options, which tune the target.
     private static final String OPTION =
             "\"?(?:replicas|reference|leader_zone|colocate|colocation_group|hash_buckets)\"?=(?:(?:'[^']*+')++|\\w++)";
@@ -82,9 +88,7 @@ final class SchemaComparison {
     }
 
     /// Sorts the statements of a [Delta] by their kind of difference.
-    ///
-    /// @param toleratesIntended whether the intended differences are tolerable
-    private record Rating(Set<String> harmless, Set<String> intended, boolean toleratesIntended) {
+    private record Rating(Set<String> harmless, Set<String> intended, Set<String> tolerable) {
         Difference.Kind kindOf(String statement) {
             if (harmless.contains(statement)) {
                 return Difference.Kind.HARMLESS;
@@ -95,7 +99,7 @@ final class SchemaComparison {
         }
 
         boolean isTolerable(String statement) {
-            return toleratesIntended && intended.contains(statement);
+            return tolerable.contains(statement);
         }
     }
 
@@ -127,7 +131,14 @@ final class SchemaComparison {
         DatabaseSetting.SCHEMAS.write(cluster, staging, digests(source, copy, Set.of()));
         Set<String> names = comparable(copy.definitions());
         names.addAll(source.databaseProperties(database));
-        findings.refusals().forEach(refusal -> names.add(refusal.description()));
+        for (Findings.Refusal refusal : findings.refusals()) {
+            names.addAll(
+                    List.of(
+                            refusal.description(),
+                            refusal.facts(),
+                            LEFT_BEHIND + refusal.object()));
+        }
+        names.add(HAS_REFUSED_TEXTS);
         names.addAll(findings.objects(Findings.Kind.ACCESS));
         Baseline.ofNames(names).write(DatabaseSetting.COPIED_SCHEMA, cluster, staging);
     }
@@ -185,20 +196,45 @@ final class SchemaComparison {
         reloading.refusals().forEach(refusal -> objects.add(refusal.object()));
         found.missing.removeIf(statement -> !objects.contains(Dump.subject(statement)));
         found.extra.removeIf(statement -> !objects.contains(Dump.subject(statement)));
-        SchemaTolerance tolerance =
-                new SchemaTolerance(
-                        copied == null ? Baseline.ofNames(List.of()) : copied,
-                        isSourceChanged(),
-                        move.consent().skipsRefused());
-        Set<String> intended = tolerance.among(found.missing, found.extra);
+        Rating rating = rate(found, wholeRefusals(loaded, findings), acceptsSchemaChange);
+        describe(found.missing, found.extra, IN_SOURCE, rating);
+        describe(found.extra, found.missing, IN_TARGET, rating);
+    }
+
+    /// Returns the objects of which Quorate takes no statement at all.
+    private static Set<String> wholeRefusals(Dump loaded, Findings findings) {
+        Set<String> objects = new HashSet<>();
+        findings.refusals().forEach(refusal -> objects.add(refusal.object()));
+        loaded.definitions().forEach(statement -> objects.remove(Dump.subject(statement)));
+        return objects;
+    }
+
+    /// @param refused the objects that the target can have only as the operator's substitutes
+    private Rating rate(Delta found, Set<String> refused, boolean acceptsSchemaChange) {
+        Baseline baseline = copied == null ? Baseline.ofNames(List.of()) : copied;
+        Set<String> tolerable =
+                new SchemaTolerance(baseline, isSourceChanged(), move.consent().skipsRefused())
+                        .among(found.missing, found.extra);
+        Set<String> intended = new HashSet<>(tolerable);
+        // The target had these after `start`, so the operator has removed them.
+        found.missing.stream().filter(baseline::has).forEach(intended::add);
+
+        // On the way back, what the target has gained is a change that the source lacks.
+        boolean goesBack = move.state().isVerified();
         Set<String> harmless = new HashSet<>();
-        found.extra.stream().filter(SchemaTolerance::isWithoutEffect).forEach(harmless::add);
+        for (String statement : found.extra) {
+            if (SchemaTolerance.isWithoutEffect(statement)
+                    || (!goesBack && refused.contains(Dump.subject(statement)))) {
+                harmless.add(statement);
+            }
+        }
         if (acceptsSchemaChange && isSourceChanged()) {
             harmless.addAll(Revocations.among(found.missing, found.extra));
         }
-        Rating rating = new Rating(harmless, intended, acceptsSchemaChange || !isSourceChanged());
-        describe(found.missing, found.extra, IN_SOURCE, rating);
-        describe(found.extra, found.missing, IN_TARGET, rating);
+        return new Rating(
+                harmless,
+                goesBack ? Set.of() : intended,
+                acceptsSchemaChange || !isSourceChanged() ? tolerable : Set.of());
     }
 
     private Delta difference(Dump loaded, Dump actual) throws SQLException {
@@ -273,9 +309,16 @@ final class SchemaComparison {
         return copied == null ? !isSourceChanged() : copied.has(finding);
     }
 
+    private boolean isKnown(Findings.Refusal refusal) {
+        return isKnown(refusal.description())
+                && (copied == null
+                        || !copied.has(HAS_REFUSED_TEXTS)
+                        || copied.has(refusal.facts()));
+    }
+
     private void reportRefusals(Findings findings) throws SQLException {
         for (Findings.Refusal refusal : findings.refusals()) {
-            boolean isKnown = isKnown(refusal.description());
+            boolean isKnown = isKnown(refusal);
             if (isKnown) {
                 ledger.noteUsedByStart(refusal.object());
             }
@@ -298,10 +341,12 @@ final class SchemaComparison {
         }
     }
 
-    /// Whether a statement only adds to a table that is refused as a whole, and that the target lacks.
+    /// Whether a statement only adds to a table that is refused as a whole, and that the target lacks. A changed definition of a
+    /// table that `start` has left behind counts as such an addition.
     private boolean isPartOfLeftBehind(Findings.Refusal refusal, Findings findings)
             throws SQLException {
-        return !createsTable(refusal.statement())
+        return (!createsTable(refusal.statement())
+                        || (copied != null && copied.has(LEFT_BEHIND + refusal.object())))
                 && findings.refusals().stream()
                         .anyMatch(other ->
                                 createsTable(other.statement())

@@ -59,6 +59,20 @@ final class SourceChecks {
                             "the source's user cannot read passwords, so roles would have none",
                             "SELECT 'pg_authid' WHERE NOT EXISTS (" + READS_PASSWORDS + ")"),
                     new Rule(
+                            Kind.REFUSED,
+                            "a foreign key of this table refers to a partition that is left out, so its rows may violate that key in the target",
+                            """
+                            SELECT name FROM relation r JOIN pg_constraint ON conrelid = r.oid JOIN pg_inherits ON inhrelid = confrelid
+                            WHERE conparentid <> 0 AND inhparent IN (SELECT oid FROM relation) AND confrelid NOT IN (SELECT oid FROM relation)
+                            """),
+                    new Rule(
+                            Kind.NOTE,
+                            "the partition or child is left out, so the moved table lacks its rows",
+                            """
+                            SELECT format('%s of %s', inhrelid::regclass, name) FROM relation r JOIN pg_inherits ON inhparent = r.oid
+                            WHERE relkind IN ('r', 'p') AND inhrelid NOT IN (SELECT oid FROM relation)
+                            """),
+                    new Rule(
                             Kind.NOTE,
                             "text is converted to UTF-8, and bytes without a conversion stop the copy",
                             "SELECT 'encoding ' || getdatabaseencoding() WHERE getdatabaseencoding() <> 'UTF8'"),

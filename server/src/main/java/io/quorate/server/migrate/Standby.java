@@ -61,7 +61,9 @@ public final class Standby {
         DatabaseSetting.STANDBY.write(
                 to,
                 move.target().database(),
-                move.state().name() + " " + outline.hashes(unstreamed));
+                move.state().name()
+                        + " "
+                        + outline.hashes(unstreamed, move.source().exclusions().names()));
         DatabaseSetting.READ_ONLY.write(to, move.target().database(), "on");
         to.execute("COMMIT");
         OlderLocales.of(move.from())

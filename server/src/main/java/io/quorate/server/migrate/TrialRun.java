@@ -154,10 +154,8 @@ final class TrialRun {
                             ErrorCode.UNDEFINED_TABLE.sqlState().equals(failure.getSQLState())
                                     && !SqlClient.messageOf(failure)
                                             .matches(".*\"(pg_|information_schema).*");
-                    findings.add(
-                            lacksOwnTable ? Kind.NOTE : Kind.REFUSED,
-                            failure,
-                            Dump.summary(statement));
+                    findings.addStatement(
+                            lacksOwnTable ? Kind.NOTE : Kind.REFUSED, failure, statement);
                 }
             }
         }

@@ -13,7 +13,7 @@ public record Difference(
     private static final int HASH_DIGITS = 12;
 
     public enum Kind {
-        /// It changes neither results nor access in the target, as a further plain index does.
+        /// Any consent to its object covers it: a further plain index in the target, say, or a substitute for a refused object.
         HARMLESS,
         /// The operator seems to have meant it, as a grant that only the target has gained.
         INTENDED,

@@ -48,6 +48,8 @@ public record Dump(List<String> statements) {
     private static final Pattern SCRAM_KEYS =
             Pattern.compile("( PASSWORD 'SCRAM-SHA-256\\$[^$']+\\$)[^:']+:[^']+");
 
+    private static final Pattern PASSWORD = Pattern.compile("(?i)(password\"? )(?:'[^']*+')++");
+
     private static final int SUMMARY_CHARACTERS_MAX = 120;
 
     public static Dump parse(String script) {
@@ -184,6 +186,11 @@ public record Dump(List<String> statements) {
                         .orElse(statement.length());
         return statement.substring(0, end).strip().replaceAll("\\s+", " ")
                 + (end < statement.length() ? " ..." : "");
+    }
+
+    /// Empties the password of a role or a user mapping.
+    public static String withoutPasswords(String statement) {
+        return PASSWORD.matcher(statement).replaceAll("$1''");
     }
 
     public static String unquoted(String name) {

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 ///
 /// @param schemas each as a [SqlClient#identifier]
 /// @param relations each as a [SourceTable#sqlName]
-/// @param names of both kinds, for the report
+/// @param names of both kinds, as the report and a standby's outline of its primary write them
 public record Exclusions(List<String> schemas, List<String> relations, List<String> names) {
     public static final Exclusions NONE = new Exclusions(List.of(), List.of(), List.of());
 
@@ -54,7 +54,7 @@ public record Exclusions(List<String> schemas, List<String> relations, List<Stri
                     throw unknown("--exclude-schema " + name + " names no schema");
                 }
                 schemas.add(SqlClient.identifier(found.getFirst()));
-                names.add("the schema " + name);
+                names.add("schema " + name);
             }
             for (String name : new TreeSet<>(tableNames)) {
                 List<List<String>> parts = from.rows(PARTS, name);

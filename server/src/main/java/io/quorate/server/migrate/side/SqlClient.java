@@ -46,6 +46,7 @@ public final class SqlClient implements AutoCloseable {
     private final boolean hasLease;
 
     private boolean isInSnapshot;
+    private boolean isInLongTransaction;
 
     private SqlClient(Connection connection, boolean hasLease) {
         this.hasLease = hasLease;
@@ -107,13 +108,32 @@ public final class SqlClient implements AutoCloseable {
         }
     }
 
-    /// Begins a transaction that writes as a subscription does: without triggers and foreign keys, and in the database's time zone.
+    /// Begins a transaction that may idle without limit while the other side is read.
+    public void beginLongTransaction() throws SQLException {
+        execute("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0");
+        isInLongTransaction = true;
+    }
+
+    public void commitLongTransaction() throws SQLException {
+        isInLongTransaction = false;
+        execute("COMMIT");
+    }
+
+    /// Begins to write as a subscription does: without triggers and foreign keys, and in the database's time zone. That takes a
+    /// transaction of its own, unless a [long one][#beginLongTransaction] is open.
     public void beginAsSubscriber() throws SQLException {
-        execute("BEGIN; SET LOCAL session_replication_role = replica");
+        execute(
+                (isInLongTransaction ? "" : "BEGIN; ")
+                        + "SET LOCAL session_replication_role = replica");
         execute(
                 "SELECT set_config('TimeZone', name, true) FROM ("
                         + DefaultTimeZone.OF_DATABASE
                         + ") zone (name)");
+    }
+
+    /// Commits the transaction of [#beginAsSubscriber]. A long transaction goes on, in the time zone in which rows are compared.
+    public void endAsSubscriber() throws SQLException {
+        execute(isInLongTransaction ? "SET LOCAL TimeZone = 'UTC'" : "COMMIT");
     }
 
     /// Takes a snapshot for the rest of the session. It may idle without limit, since it holds locks only from [#beforeRead] to [#afterRead].

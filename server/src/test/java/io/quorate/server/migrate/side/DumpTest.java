@@ -85,4 +85,12 @@ final class DumpTest {
         Stream.of(chunks).forEach(chunk -> checksum.add(chunk.getBytes(StandardCharsets.UTF_8)));
         return checksum.total();
     }
+
+    @Test
+    void removesPasswordsAndNoOtherString() {
+        assertThat(Dump.withoutPasswords("ALTER ROLE ann PASSWORD 'md5abc'"))
+                .isEqualTo("ALTER ROLE ann PASSWORD ''");
+        assertThat(Dump.withoutPasswords("OPTIONS (password 'it''s', \"user\" 'ann')"))
+                .isEqualTo("OPTIONS (password '', \"user\" 'ann')");
+    }
 }

@@ -3,11 +3,13 @@ package io.quorate.sql.internal.replication;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /// A hash for each relation, routine, type, schema and role of a database. A standby compares the outlines of its primary at two
@@ -53,6 +55,13 @@ public final class SchemaOutline {
     /// Replaces the hash of a table's definition.
     private static final String UNSTREAMED = "%x:unstreamed";
 
+    /// Stands for a relation or schema that the standby leaves out.
+    private static final String EXCLUDED = "%x:excluded";
+
+    /// The start of the name of an object that lies in a schema.
+    private static final Pattern SCHEMA =
+            Pattern.compile("(?:collation |operator )?((?:\"[^\"]*+\")++|[^\". ]++)\\.");
+
     private final Map<String, Integer> definitions = new TreeMap<>();
 
     /// Each row has an object and a part of its definition. The text depends on `search_path` and on the formats of values.
@@ -70,13 +79,19 @@ public final class SchemaOutline {
     /// For each object, the hashes of its name and of its definition.
     ///
     /// @param unstreamed the tables that [#changesSince] is to report for as long as they exist
-    public String hashes(Set<String> unstreamed) {
-        return definitions.keySet().stream()
-                .map(object ->
+    /// @param excluded the relations, and the schemas as `schema NAME`, of which it is to report nothing
+    public String hashes(Set<String> unstreamed, List<String> excluded) {
+        Set<String> entries = new LinkedHashSet<>();
+        excluded.forEach(object -> entries.add(EXCLUDED.formatted(hash(object))));
+        for (String object : definitions.keySet()) {
+            if (!isExcluded(object, entries)) {
+                entries.add(
                         unstreamed.contains(object)
                                 ? UNSTREAMED.formatted(hash(object))
-                                : entryOf(object))
-                .collect(Collectors.joining(" "));
+                                : entryOf(object));
+            }
+        }
+        return String.join(" ", entries);
     }
 
     /// Describes what is new, changed or dropped.
@@ -85,9 +100,14 @@ public final class SchemaOutline {
     public List<String> changesSince(String earlier) {
         Set<String> entries = Set.copyOf(List.of(earlier.split(" ", -1)));
         Set<String> dropped = new HashSet<>();
-        entries.forEach(entry -> dropped.add(entry.split(":", 2)[0]));
+        entries.stream()
+                .filter(entry -> !entry.endsWith(":excluded"))
+                .forEach(entry -> dropped.add(entry.split(":", 2)[0]));
         List<String> changes = new ArrayList<>();
         for (String object : definitions.keySet()) {
+            if (isExcluded(object, entries)) {
+                continue;
+            }
             boolean existed = dropped.remove(Integer.toHexString(hash(object)));
             if (entries.contains(UNSTREAMED.formatted(hash(object)))) {
                 changes.add(object + " is not streamed completely");
@@ -99,6 +119,13 @@ public final class SchemaOutline {
             changes.add("objects dropped or renamed: " + dropped.size());
         }
         return changes;
+    }
+
+    private static boolean isExcluded(String object, Set<String> entries) {
+        Matcher schema = SCHEMA.matcher(object);
+        return entries.contains(EXCLUDED.formatted(hash(object)))
+                || (schema.lookingAt()
+                        && entries.contains(EXCLUDED.formatted(hash("schema " + schema.group(1)))));
     }
 
     private String entryOf(String object) {

@@ -129,6 +129,68 @@ final class ManagedSourceTest {
     }
 
     @Test
+    void consentCoversTheOperatorsSubstituteButNoLaterDefinition() throws SQLException {
+        String function =
+                "CREATE OR REPLACE FUNCTION f() RETURNS text RETURN '%s' || point(1, 1)::text;";
+        create(
+                "substitute",
+                function.formatted("old")
+                        + "CREATE TABLE a (id int UNIQUE); CREATE TABLE b (id int PRIMARY KEY)");
+        String[] given = {"--accept=public.f", "--accept=public.a", "--accept=public.b"};
+        migrate(0, "start", given);
+        Sql.execute(
+                to,
+                "CREATE FUNCTION f() RETURNS text RETURN 'old(1,1)'; ALTER TABLE a DROP CONSTRAINT a_id_key");
+        migrate(0, "verify", given);
+
+        write(function.formatted("new"));
+        assertThat(migrate(1, "verify", given)).contains("DIFFERS public.f: Quorate refuses");
+        write(function.formatted("old"));
+        migrate(0, "finish", given[0], given[1], given[2], "--reverse");
+        Sql.execute(to, "ALTER TABLE b ENABLE ROW LEVEL SECURITY");
+        assertThat(migrate(1, "revert", given))
+                .as("PostgreSQL would lack the row security")
+                .contains("DIFFERS public.b")
+                .doesNotContain("DIFFERS public.a", "DIFFERS public.f");
+    }
+
+    @Test
+    void checkNamesThePartitionsThatAMovedTableLoses() throws SQLException {
+        create(
+                "archived",
+                """
+                CREATE SCHEMA archive; CREATE TABLE sale (id int PRIMARY KEY) PARTITION BY RANGE (id);
+                CREATE TABLE archive.old PARTITION OF sale DEFAULT; CREATE TABLE refund (sale int PRIMARY KEY REFERENCES sale);
+                INSERT INTO sale VALUES (1); INSERT INTO refund VALUES (1)
+                """);
+        assertThat(migrate(1, "check", "--exclude-schema=archive"))
+                .containsPattern("NOTE: .*\n +archive.old of public.sale")
+                .containsPattern("REFUSED: .*foreign key.*\n +public.refund");
+        migrate(0, "check", "--exclude-schema=archive", "--exclude-table=public.refund");
+    }
+
+    @Test
+    void aStandbyIgnoresChangesOfWhatIsLeftOut() throws SQLException {
+        create("watched", SALES + "; CREATE SCHEMA \"a.b\"; CREATE TABLE \"a.b\".gone (n int)");
+        run(0, "standby", "create", "--exclude-schema=\"a.b\"", "--exclude-table=public.item");
+        write(
+                """
+                DROP TABLE "a.b".gone; CREATE TABLE "a.b".added (n int); ALTER TABLE item ADD n int; CREATE INDEX ON sale (n)
+                """);
+        // A new worker checks the primary at once.
+        String alter =
+                "DO $$ BEGIN EXECUTE (SELECT format('ALTER SUBSCRIPTION %%I %s', subname) FROM pg_subscription); END $$";
+        String maintained =
+                to
+                        + "&options=-cquorate_migrate.maintenance%3Don%20-cdefault_transaction_read_only%3Doff";
+        Sql.execute(maintained, alter.formatted("DISABLE"));
+        Sql.execute(maintained, alter.formatted("ENABLE"));
+        String reported = "SELECT 1 FROM quorate_internal.subscriptions WHERE unfollowed ";
+        Await.until("the index is reported", () -> !Sql.longs(to, reported + "~ 'sale'").isEmpty());
+        assertThat(Sql.longs(to, reported + "= 'public.sale has changed'")).hasSize(1);
+    }
+
+    @Test
     void theMovesOfEarlierReleasesFinish() throws SQLException {
         create("earlier", REFUSED_INDEX);
         String given = "--accept=public.customer";
@@ -246,7 +308,13 @@ final class ManagedSourceTest {
         write("INSERT INTO sale (n) VALUES (-1)");
         Sql.execute(to, "INSERT INTO sale (n) VALUES (20); INSERT INTO item VALUES (1)");
         Await.until("the stream stops", this::hasFailed);
-        assertThat(migrate(0, "revert", "--recopy=public.sale")).contains("(id)=(2) differs in n");
+        assertThat(migrate(1, "revert")).contains("(id)=(2) differs in n", "public.item DIFFERS");
+        assertThat(migrate(1, "revert", "--recopy=public.sale", "--accept-rows=public.item"))
+                .as("a table that is not compared may lack rows too")
+                .contains("public.item is accepted, and NOT compared");
+        assertThat(sales(from)).containsExactly(10L, -1L);
+        assertThat(hasFailed()).as("the subscription is kept").isTrue();
+        migrate(0, "revert", "--recopy=public.sale", "--recopy=public.item");
         write("INSERT INTO sale (n) SELECT 30 FROM item");
         assertThat(sales(from)).containsExactly(10L, 20L, 30L);
         migrate(1, "revert");
@@ -270,10 +338,10 @@ final class ManagedSourceTest {
                 });
         Sql.execute(to, "UPDATE sale SET n = 11");
         database = "twin";
-        migrate(1, "revert", "--as=lost");
+        migrate(1, "revert", "--as=lost", "--recopy=public.sale");
         assertThat(sales(source.url("twin"))).containsExactly(10L);
         database = "lost";
-        migrate(0, "revert");
+        migrate(0, "revert", "--recopy=public.sale");
         assertThat(sales(from)).containsExactly(11L);
     }
 
@@ -316,7 +384,11 @@ final class ManagedSourceTest {
     }
 
     private String migrate(int status, String step, String... options) {
-        List<String> arguments = new ArrayList<>(List.of("migrate", step, "--url=" + cluster));
+        return run(status, "migrate", step, options);
+    }
+
+    private String run(int status, String command, String step, String... options) {
+        List<String> arguments = new ArrayList<>(List.of(command, step, "--url=" + cluster));
         arguments.addAll(source.options(database));
         arguments.addAll(List.of(options));
         StringWriter printed = new StringWriter();

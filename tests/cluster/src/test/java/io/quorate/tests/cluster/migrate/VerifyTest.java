@@ -7,8 +7,10 @@ import io.quorate.common.env.MachineTasks;
 import io.quorate.common.env.Turns;
 import io.quorate.server.migrate.Consent;
 import io.quorate.server.migrate.Migration;
+import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.Target;
 import io.quorate.testing.LongTier;
+import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import java.io.IOException;
@@ -475,6 +477,71 @@ final class VerifyTest {
                                 "SELECT unnest(ARRAY[nextval('t_id_seq'), j::text::int, length(lo_get(9)), (SELECT count(*) FROM pg_subscription)]) FROM document"))
                 .containsExactly(2L, 2L, 3L, 0L);
         assertThat(Sql.longs(to, LEFTOVERS)).isEmpty();
+    }
+
+    @Test
+    void revertReplacesAllNamedTablesOrNoneAndKeepsWritersOut() throws Exception {
+        create(
+                "atomic",
+                """
+                CREATE TABLE a (id serial PRIMARY KEY, at timestamptz DEFAULT now()); CREATE TABLE b (id int PRIMARY KEY REFERENCES a);
+                CREATE TABLE c (id int PRIMARY KEY); INSERT INTO a DEFAULT VALUES; INSERT INTO b VALUES (1);
+                CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO public.c VALUES (new.id); RETURN new; END';
+                CREATE TRIGGER log AFTER INSERT ON b FOR EACH ROW EXECUTE FUNCTION log()
+                """);
+        migration().start();
+        migration().finish(false, Set.of(), target().address(database).withPasswords());
+        write(
+                "DO $$ BEGIN EXECUTE (SELECT format('ALTER SUBSCRIPTION %I DISABLE', subname) FROM pg_subscription); END $$");
+        Sql.execute(
+                to,
+                "DELETE FROM b; DELETE FROM a; INSERT INTO a DEFAULT VALUES; INSERT INTO b VALUES (2)");
+        Set<String> named = Set.of("public.a", "public.b", "public.c");
+        String rows = "SELECT id FROM a UNION ALL TABLE b UNION ALL TABLE c";
+
+        assertThatThrownBy(() -> migration("Copying public.b", Assertions::fail).revert(named))
+                .isInstanceOf(AssertionError.class);
+        assertThat(Sql.longs(from, rows)).containsExactly(1L, 1L);
+
+        migration(
+                        "Table 1 of 3",
+                        () ->
+                                assertThatThrownBy(() ->
+                                                write(
+                                                        "SET lock_timeout = 1; INSERT INTO c VALUES (9)"))
+                                        .hasMessageContaining("lock timeout"))
+                .revert(named);
+        assertThat(printed).contains("Table 1 of 3");
+        assertThat(Sql.longs(from, rows)).containsExactly(2L, 2L, 2L);
+        assertThat(Sql.longs(from, "SELECT nextval('a_id_seq')")).containsExactly(3L);
+        assertThat(Sql.longs(to, LEFTOVERS)).isEmpty();
+    }
+
+    @Test
+    void revertCopiesIntoASourceThatIsQuorate() throws Exception {
+        database = "second";
+        from = node.url("first");
+        to = node.url(database);
+        Sql.execute(node.url("quorate"), "CREATE DATABASE first");
+        Sql.execute(
+                from, "CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int PRIMARY KEY)");
+        Migration migration =
+                new Migration(
+                        new MachineTasks(Turns.ofThisProcess(), Assertions::fail),
+                        Source.parse(from, null, Prerequisite.postgres(15).require()),
+                        target(),
+                        new Consent(false, true),
+                        line -> printed.append(line).append('\n'));
+        migration.start();
+        migration.finish(false, Set.of(), target().address(database).withPasswords());
+        Sql.execute(from, "INSERT INTO a VALUES (1), (9)");
+        Sql.execute(to, "INSERT INTO a VALUES (1); INSERT INTO b VALUES (2)");
+        String rows = "TABLE a UNION ALL TABLE b ORDER BY 1";
+        assertThatThrownBy(() -> migration.revert(Set.of("public.a")))
+                .hasMessageEndingWith("add --recopy public.b");
+        assertThat(Sql.longs(from, rows)).containsExactly(1L, 9L);
+        migration.revert(Set.of("public.a", "public.b"));
+        assertThat(Sql.longs(from, rows)).containsExactly(1L, 2L);
     }
 
     @Test
