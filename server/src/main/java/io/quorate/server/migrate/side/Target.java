@@ -3,7 +3,6 @@ package io.quorate.server.migrate.side;
 import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.sql.internal.replication.DriverOptions;
-import io.quorate.tools.ConnectionUrl;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -16,6 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
+import org.postgresql.PGProperty;
 
 /// The cluster that takes the database. A connection goes to the first node that answers.
 public final class Target {
@@ -46,9 +46,12 @@ public final class Target {
     public Map<String, Target> nodes() {
         Map<String, Target> nodes = new LinkedHashMap<>();
         for (String url : urls) {
-            nodes.put(
-                    ConnectionUrl.parse(url).hosts().getFirst(),
-                    new Target(List.of(url), database));
+            Properties parsed = Objects.requireNonNull(Driver.parseURL(url, null), "a node's URL");
+            String address =
+                    PGProperty.PG_HOST.getOrDefault(parsed)
+                            + ":"
+                            + PGProperty.PG_PORT.getOrDefault(parsed);
+            nodes.put(address, new Target(List.of(url), database));
         }
         return nodes;
     }
