@@ -291,6 +291,7 @@ class ProtocolRulesTest {
         assertNeeded(
                 Tap.setting(Validate.class, "snapshot", _ -> safePoint[0]),
                 (world, breach) -> {
+                    collectAll(world);
                     Session stale =
                             tapped(world, breach).begin(SERIALIZABLE, readAndWrite("m0", "a0"));
                     safePoint[0] = deleteAndCollect(world, "m0");
@@ -304,6 +305,7 @@ class ProtocolRulesTest {
         assertNeeded(
                 Tap.setting(Prewrite.class, "start", _ -> safePoint[0]),
                 (world, breach) -> {
+                    collectAll(world);
                     Session stale =
                             tapped(world, breach).begin(SERIALIZABLE, readAndWrite("m0", "m0"));
                     safePoint[0] = deleteAndCollect(world, "m0");
@@ -317,6 +319,7 @@ class ProtocolRulesTest {
         assertNeeded(
                 Tap.setting(PessimisticLock.class, "start", _ -> safePoint[0]),
                 (world, breach) -> {
+                    collectAll(world);
                     Session stale =
                             tapped(world, breach)
                                     .begin(SNAPSHOT, transaction -> transaction.get(key("m0")));
@@ -559,7 +562,17 @@ class ProtocolRulesTest {
         world.send(key, header -> new RegionRequest.Collect(header, safePoint, true));
         world.sleep(2_000);
         assertThat(world.stores.counted("quorate_region_swept_versions_total")).isPositive();
+        // The leader's row cache still has the deletion.
+        world.moveLeader(key);
         return safePoint;
+    }
+
+    /// Collects all regions up to now, so that they keep no later history of their stores.
+    private static void collectAll(ProtocolWorld world) {
+        Timestamp safePoint = world.stores.oracle().next();
+        for (String region : List.of("", "m", "t")) {
+            world.send(region, header -> new RegionRequest.Collect(header, safePoint, true));
+        }
     }
 
     private static Consumer<Transaction> lock(String key, RowLock mode) {

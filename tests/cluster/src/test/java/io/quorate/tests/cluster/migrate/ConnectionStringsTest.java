@@ -240,9 +240,10 @@ final class ConnectionStringsTest {
     void aCommandKeepsItsApplicationName() throws SQLException {
         Properties own = new Properties();
         own.setProperty("ApplicationName", "command");
-        String uri = "postgresql://open@127.0.0.1:%d/postgres?application_name=other";
-        try (Connection connection =
-                Connections.open(jdbcUrl(uri.formatted(primary.port())), own)) {
+        String uri =
+                "postgresql://open@127.0.0.1:%d/postgres?application_name=other"
+                        .formatted(primary.port());
+        try (Connection connection = Connections.open(jdbcUrl(uri), own)) {
             assertThat(connection.getClientInfo("ApplicationName")).isEqualTo("command");
         }
     }
