@@ -62,6 +62,15 @@ final class ConnectionFilesTest {
         assertRefused("host=a" + rest, "other users");
     }
 
+    @Test
+    void aCommandIgnoresAMissingPasswordFileAsLibpqDoes() {
+        String url = "jdbc:postgresql://127.0.0.1/shop?passfile=" + directory.resolve("missing");
+
+        assertThat(Connections.translated(url, Map.of()))
+                .startsWith(url)
+                .doesNotContain("password=");
+    }
+
     private void assertRefused(String text, String reason) {
         assertThatThrownBy(() -> resolve(text))
                 .hasMessageContaining(reason)
