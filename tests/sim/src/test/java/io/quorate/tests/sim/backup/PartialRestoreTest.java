@@ -59,6 +59,30 @@ class PartialRestoreTest {
     }
 
     @Test
+    void aNewDatabaseReturnsBesideAStandbyThatTakesNoTable() {
+        try (BackupCluster cluster = new BackupCluster(1, 0)) {
+            cluster.client(() -> {
+                cluster.sql("CREATE DATABASE shop");
+                cluster.sql(0, "shop", "CREATE TABLE t AS SELECT 1 AS n");
+                cluster.backup(directory, false, Duration.ZERO);
+                String oldest =
+                        cluster.sql(
+                                        "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate ORDER BY oid")
+                                .getFirst();
+                String alter = "ALTER DATABASE " + oldest + " SET ";
+                cluster.sql(0, "shop", alter + "quorate_migrate.standby = 'stream outline'");
+                cluster.sql(0, "shop", alter + "default_transaction_read_only = on");
+
+                cluster.restorePart(directory, null, new Selection("shop", null, "copy", null));
+
+                assertThat(cluster.sql(0, "copy", "TABLE t")).containsExactly("1");
+                assertRefused(cluster, new Selection("shop", "t", null, oldest), "read-only");
+                return true;
+            });
+        }
+    }
+
+    @Test
     void storedOidsNameTheSameObjectsAfterwards() {
         try (BackupCluster source = new BackupCluster(1, 0)) {
             source.client(() -> {
