@@ -30,15 +30,18 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs typical first statements, concurrent transactions and an application's statements on three nodes. It may run unattended on a shared
-/// machine, so the superuser has a random password and the cluster a random id.
+/// Runs typical first statements, concurrent transactions, an application's statements and
+/// migrations on three nodes. Clients connect to all nodes, so most statements are forwarded. The run
+/// may be unattended on a shared machine, so the superuser has a random password and the cluster a
+/// random id.
 public final class TrainingRun {
     private static final Logger log = LoggerFactory.getLogger(TrainingRun.class);
     private static final int NODES = 3;
     private static final String SCRAPE =
             "GET /metrics HTTP/1.1\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n";
 
-    /// Rounds of `load.sql` for each round that a protocol makes of `application.sql`.
+    /// Rounds of `load.sql` for each round that a protocol makes of `application.sql`, and for each
+    /// run of `migration.sql`.
     private static final int LOAD_ROUNDS_PER_APPLICATION_ROUND = 20;
 
     /// On a busy machine the nodes can lose their leaders. More failed rounds than this end the run.
@@ -89,7 +92,9 @@ public final class TrainingRun {
             }
             scrape(cluster.nodes().getFirst());
             runLoad(ports, rounds);
-            runApplication(ports, Math.ceilDiv(rounds, LOAD_ROUNDS_PER_APPLICATION_ROUND));
+            int applicationRounds = Math.ceilDiv(rounds, LOAD_ROUNDS_PER_APPLICATION_ROUND);
+            runApplication(ports, applicationRounds);
+            runMigrations(ports, applicationRounds);
             handOver(cluster.nodes());
         }
     }
@@ -139,7 +144,7 @@ public final class TrainingRun {
         log.info("training ended rounds={} failures={}", completed, failures.get());
     }
 
-    /// Runs the rounds in each protocol. A few suffice, since the cache records classes, not profiles.
+    /// Runs the rounds of `application.sql` in each protocol.
     private void runApplication(List<Integer> ports, int rounds) throws SQLException {
         int client = 0;
         for (Protocol protocol : PROTOCOLS.stream().distinct().toList()) {
@@ -163,15 +168,36 @@ public final class TrainingRun {
                     client.runRound();
                 }
             } catch (SQLException error) {
-                boolean isTransient = String.valueOf(error.getSQLState()).matches(TRANSIENT_STATES);
-                if (!isTransient || failures.incrementAndGet() > FAILURES_MAX) {
+                if (!countTransient(error)) {
                     roundsLeft.set(0);
                     throw error;
                 }
-                log.warn("training round failed reason=\"{}\"", error.getMessage());
             }
         }
         return completed;
+    }
+
+    /// Runs `migration.sql` through each node in turn.
+    private void runMigrations(List<Integer> ports, int rounds) throws SQLException {
+        for (int round = 0; round < rounds; round++) {
+            try (Connection connection = connect(ports.get(round % NODES), "")) {
+                runScript(connection, "migration.sql");
+            } catch (SQLException error) {
+                if (!countTransient(error)) {
+                    throw error;
+                }
+            }
+        }
+    }
+
+    /// Logs and counts a transient failure. Returns false if the error must end the run.
+    private boolean countTransient(SQLException error) {
+        boolean isTransient = String.valueOf(error.getSQLState()).matches(TRANSIENT_STATES);
+        if (!isTransient || failures.incrementAndGet() > FAILURES_MAX) {
+            return false;
+        }
+        log.warn("training round failed reason=\"{}\"", error.getMessage());
+        return true;
     }
 
     private Connection connect(int port, String urlOptions) throws SQLException {

@@ -8,6 +8,7 @@ CREATE TABLE sale (
     branch int REFERENCES branch, id bigserial, item text, amount numeric(12, 2) CHECK (amount >= 0),
     at timestamptz DEFAULT now(), PRIMARY KEY (branch, id));
 CREATE TABLE setting (name text PRIMARY KEY, value text, version bigint NOT NULL DEFAULT 1);
+CREATE TABLE task (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, payload jsonb NOT NULL);
 INSERT INTO branch SELECT i, 0, 0.05, 'branch ' || i FROM generate_series(1, 20) i;
 INSERT INTO account SELECT i, 1 + i % 20, 0, '' FROM generate_series(1, 2000) i;
 INSERT INTO item (kind, title, tag) SELECT i % 500, md5(i::text), 'tag ' || i FROM generate_series(1, 2000) i;

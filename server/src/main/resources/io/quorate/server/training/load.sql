@@ -27,3 +27,10 @@ INSERT INTO sale (branch, item, amount) VALUES (:branch, :text, 1.25 * CAST(:n A
 SELECT a.balance, b.name FROM account a JOIN branch b ON b.id = a.branch WHERE a.id = :key
 COMMIT
 INSERT INTO setting VALUES (CAST(:branch AS text), :text) ON CONFLICT (name) DO UPDATE SET version = setting.version + 1
+INSERT INTO task (payload) VALUES (jsonb_build_object('to', CAST(:text AS text)))
+DELETE FROM task WHERE id = (SELECT id FROM task ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING payload
+BEGIN
+UPDATE item SET kind = kind + :n WHERE id = :last
+UPDATE account SET note = :text WHERE id = :key
+DELETE FROM sale WHERE branch = :branch AND id = :n
+COMMIT
