@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -21,6 +23,9 @@ final class ColumnFamilies implements AutoCloseable {
 
     /// Exclusive while a column family is created, and shared during a flush.
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
+
+    /// Like `lock`, for manual compactions. They take long, and no flush may queue behind them.
+    private final ReadWriteLock compactionLock = new ReentrantReadWriteLock();
 
     /// In the order of [ColumnFamily], of which the last may be missing.
     private volatile List<Open> open;
@@ -74,12 +79,29 @@ final class ColumnFamilies implements AutoCloseable {
         }
     }
 
-    /// Creates a column family before its first write, unless it exists.
+    /// Compacts a range of a column family, or all of it if the bounds are null. RocksDB may [flush][#flush]
+    /// first, so no column family is created meanwhile.
+    void compact(
+            ColumnFamily family,
+            byte @Nullable [] lower,
+            byte @Nullable [] upper,
+            CompactRangeOptions options)
+            throws RocksDBException {
+        compactionLock.readLock().lock();
+        try {
+            db.compactRange(get(family).handle(), lower, upper, options);
+        } finally {
+            compactionLock.readLock().unlock();
+        }
+    }
+
+    /// Creates a column family before its first write, unless it exists. Waits for manual compactions.
     void create(ColumnFamily family) throws RocksDBException {
         if (has(family)) {
             return;
         }
         Check.that(family == ColumnFamily.HISTORY, "the others are created with the database");
+        compactionLock.writeLock().lock();
         lock.writeLock().lock();
         try {
             if (!has(family)) {
@@ -90,6 +112,7 @@ final class ColumnFamilies implements AutoCloseable {
             }
         } finally {
             lock.writeLock().unlock();
+            compactionLock.writeLock().unlock();
         }
     }
 

@@ -370,7 +370,7 @@ public final class RocksEngine implements StorageEngine {
         try (ManualCompaction compaction = new ManualCompaction()) {
             cancelled.whenDone(_ -> compaction.cancel());
             freeIdle();
-            compaction.run(db, handle(family, lower), lower, upper);
+            compaction.run(families, ColumnFamily.of(family, lower), lower, upper);
             freeIdle();
         } catch (RocksDBException e) {
             if (!cancelled.isDone()) {
@@ -553,7 +553,7 @@ public final class RocksEngine implements StorageEngine {
                 new CompactRangeOptions()
                         .setExclusiveManualCompaction(false)
                         .setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
-            db.compactRange(handle(ColumnFamily.LOCK), null, null, options);
+            families.compact(ColumnFamily.LOCK, null, null, options);
         } catch (RocksDBException e) {
             throw failed("compact", e);
         } finally {
@@ -644,6 +644,10 @@ public final class RocksEngine implements StorageEngine {
 
     DiskFullWait diskFull() {
         return diskFull;
+    }
+
+    ColumnFamilies families() {
+        return families;
     }
 
     RocksDB db() {

@@ -216,11 +216,12 @@ final class SpaceReclaimer implements AutoCloseable {
             engine.deleteFilesIfEmpty(range.family(), range.lower(), range.upper());
         }
         for (Garbage range : compacted) {
-            db.compactRange(
-                    engine.handle(range.family()),
-                    range.lower().asReadOnlyArray(),
-                    range.upper().asReadOnlyArray(),
-                    options);
+            engine.families()
+                    .compact(
+                            range.family(),
+                            range.lower().asReadOnlyArray(),
+                            range.upper().asReadOnlyArray(),
+                            options);
         }
     }
 

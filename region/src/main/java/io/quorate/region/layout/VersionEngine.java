@@ -165,6 +165,13 @@ public final class VersionEngine implements StorageEngine {
     /// @param newestLoaded an upper bound on the timestamps of the records that were in the engine
     ///     when it was opened, or that came in bulk loads
     public void beginGeneration(Timestamp newestLoaded) {
+        if (!usesGenerations()) {
+            // The first write to the generations' key space may wait for a compaction. It is made
+            // here, so that no applier waits.
+            EngineBatch first = new EngineBatch();
+            first.delete(Family.WRITE, Generation.KEY_SPACE);
+            stored.write(first);
+        }
         exclusively(() -> {
             if (frontier.key() == null && openLoads.get() == 0) {
                 Timestamp newest = Timestamp.max(newestLoaded, new Timestamp(newestWritten.get()));

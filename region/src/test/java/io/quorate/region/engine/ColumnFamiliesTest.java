@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -25,12 +27,14 @@ class ColumnFamiliesTest {
 
     @TempDir Path directory;
 
-    @Test
-    void aFlushKeepsABatchWholeThatCreatesTheHistory()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFlushKeepsABatchWholeThatCreatesTheHistory(boolean isPartOfCompaction)
             throws RocksDBException, InterruptedException, ExecutionException {
         try (RocksEngine engine = RocksEngine.open(directory, 64 << 20);
                 ColumnFamilyOptions options = new ColumnFamilyOptions();
                 FlushOptions flush = new FlushOptions().setWaitForFlush(true);
+                CompactRangeOptions compaction = new CompactRangeOptions();
                 Overtaken db = new Overtaken(engine.db())) {
             ColumnFamilies families =
                     new ColumnFamilies(
@@ -44,8 +48,13 @@ class ColumnFamiliesTest {
                             handle -> new ColumnFamilies.Open(handle, handle.getID(), null, null));
             FutureTask<Boolean> applier = new FutureTask<>(() -> apply(db, families));
             db.rival = new Thread(applier);
+            db.listed = families.handles();
 
-            families.flush(flush);
+            if (isPartOfCompaction) {
+                families.compact(ColumnFamily.WRITE, null, null, compaction);
+            } else {
+                families.flush(flush);
+            }
 
             assertThat(applier.get()).isTrue();
             try (ColumnFamilyHandle history = families.get(ColumnFamily.HISTORY).handle()) {
@@ -76,10 +85,21 @@ class ColumnFamiliesTest {
     /// An open database whose flush begins only after another thread has ended, or waits for a lock.
     private static final class Overtaken extends RocksDB {
         Thread rival;
+        List<ColumnFamilyHandle> listed;
 
         Overtaken(RocksDB open) {
             super(open.getNativeHandle());
             disOwnNativeHandle();
+        }
+
+        /// Flushes the families that existed at its start, as RocksDB does for a range with unflushed keys.
+        @Override
+        public void compactRange(
+                ColumnFamilyHandle family, byte[] lower, byte[] upper, CompactRangeOptions options)
+                throws RocksDBException {
+            try (FlushOptions flush = new FlushOptions().setWaitForFlush(true)) {
+                flush(flush, listed);
+            }
         }
 
         @Override
