@@ -54,6 +54,11 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
     /// next applied index or list of changes lies beside it.
     private static final String STATE_INSERT_HINTS = "rocksdb.CappedPrefix.9";
 
+    /// Evicts the cached blocks of a file that a compaction has replaced. They would otherwise stay
+    /// until the cache is full, so that memory grew under writes to a constant amount of data. The
+    /// eviction goes on while about one block in this many is found in the cache.
+    private static final String UNCACHE_AGGRESSIVENESS = "300";
+
     /// With fewer processors, ZSTD would take its CPU time from transactions.
     private static final int ZSTD_PROCESSORS_MIN = 8;
 
@@ -137,6 +142,7 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
                     case STATE -> 0;
                 };
         withoutSetter.setProperty("bottommost_file_compaction_delay", String.valueOf(rewriteDelay));
+        withoutSetter.setProperty("uncache_aggressiveness", UNCACHE_AGGRESSIVENESS);
         if (family == ColumnFamily.WRITE) {
             withoutSetter.setProperty("sst_partitioner_factory", FIRST_BYTE_PARTITIONER);
         }
