@@ -2,6 +2,7 @@ package io.quorate.region.engine;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.region.layout.Generation;
+import io.quorate.region.layout.NewestSection;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -50,9 +51,11 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
     private static final String GENERATION_PARTITIONER =
             "{id=SstPartitionerFixedPrefixFactory;length=" + Generation.PREFIX_BYTES + "}";
 
-    /// A key of STATE begins with its kind and its region. The memtable remembers the last insertion for each such prefix, and the
-    /// next applied index or list of changes lies beside it.
-    private static final String STATE_INSERT_HINTS = "rocksdb.CappedPrefix.9";
+    /// A key of STATE begins with its kind and its region.
+    private static final int STATE_PREFIX_BYTES = 1 + Long.BYTES;
+
+    /// The user keys of one table or index begin with this many equal bytes.
+    private static final int INDEX_PREFIX_BYTES = 7;
 
     /// With fewer processors, ZSTD would take its CPU time from transactions.
     private static final int ZSTD_PROCESSORS_MIN = 8;
@@ -143,10 +146,9 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
         if (family == ColumnFamily.HISTORY) {
             withoutSetter.setProperty("sst_partitioner_factory", GENERATION_PARTITIONER);
         }
-        if (family == ColumnFamily.STATE) {
-            withoutSetter.setProperty(
-                    "memtable_insert_with_hint_prefix_extractor", STATE_INSERT_HINTS);
-        }
+        withoutSetter.setProperty(
+                "memtable_insert_with_hint_prefix_extractor",
+                "rocksdb.CappedPrefix." + insertHintBytes(family));
         if (hasRows && family != ColumnFamily.HISTORY && processors >= ZSTD_PROCESSORS_MIN) {
             withoutSetter.setProperty("bottommost_compression", "kZSTD");
             withoutSetter.setProperty("bottommost_compression_opts", "{level=1;enabled=true}");
@@ -157,6 +159,21 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
                 .setLevel0FileNumCompactionTrigger(hasRows ? level0Files : LEVEL0_FILES)
                 .setTableFormatConfig(table)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
+    }
+
+    /// Returns the length of the key prefixes for each of which a memtable remembers its last
+    /// insertion, and searches from there. Without such a hint it searches from the top for every
+    /// key that does not directly follow the previous one. RocksDB's hints for a batch apply only
+    /// while several threads write together.
+    ///
+    /// The first generation lies in WRITE without a prefix, so it takes a hint for most of its rows.
+    private static int insertHintBytes(ColumnFamily family) {
+        return switch (family) {
+            case DEFAULT, LOCK -> INDEX_PREFIX_BYTES;
+            case WRITE -> NewestSection.PREFIX_BYTES + INDEX_PREFIX_BYTES;
+            case HISTORY -> Generation.PREFIX_BYTES + INDEX_PREFIX_BYTES;
+            case STATE -> STATE_PREFIX_BYTES;
+        };
     }
 
     /// For files that are written to be ingested. They would otherwise get the last level's compression, and slow the load.

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class NewestSection {
     static final ByteSlice START = ByteSlice.of(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
+    /// The length of what precedes the user key.
+    public static final int PREFIX_BYTES = START.length();
+
     /// The end of this section, and the start of the history.
     static final ByteSlice END = Generation.KEY_SPACE;
 
@@ -29,11 +32,11 @@ public final class NewestSection {
 
     /// Returns the key in this section of a version key's user key.
     static ByteSlice keyOfVersion(ByteSlice versionKey) {
-        return VersionKey.userKeyAfterZeros(versionKey, START.length());
+        return VersionKey.userKeyAfterZeros(versionKey, PREFIX_BYTES);
     }
 
     static ByteSlice userKey(ByteSlice key) {
-        return key.slice(START.length());
+        return key.slice(PREFIX_BYTES);
     }
 
     public static ByteSlice key(ByteSlice userKey) {

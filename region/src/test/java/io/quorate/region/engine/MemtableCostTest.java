@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.layout.NewestSection;
+import io.quorate.region.layout.VersionEngine;
 import java.nio.file.Path;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteOptions;
 
 /// Counts the records and key comparisons of writes to RocksDB's memtables.
 class MemtableCostTest {
@@ -28,33 +33,41 @@ class MemtableCostTest {
     }
 
     @Test
-    void onlyTheLastWriteToAKeyIsInserted() {
+    void onlyTheLastWriteToALockIsInserted() {
         ByteSlice removed = key(1, 1);
         ByteSlice kept = key(1, 2);
         EngineBatch batch = new EngineBatch();
-        batch.put(Family.WRITE, kept, ByteSlice.of(1));
         batch.put(Family.LOCK, removed, ByteSlice.of(2));
         batch.delete(Family.LOCK, kept);
         batch.delete(Family.LOCK, removed);
         batch.put(Family.LOCK, kept, ByteSlice.of(3));
         long before = engine.db().getLatestSequenceNumber();
 
-        engine.write(batch);
+        new VersionEngine(engine).write(batch);
 
         assertThat(engine.get(Family.LOCK, removed)).isNull();
         assertThat(engine.get(Family.LOCK, kept)).isEqualTo(ByteSlice.of(3));
-        assertThat(engine.get(Family.WRITE, kept)).isEqualTo(ByteSlice.of(1));
-        assertThat(engine.db().getLatestSequenceNumber() - before).isEqualTo(3);
+        assertThat(engine.db().getLatestSequenceNumber() - before).isEqualTo(2);
     }
 
     @Test
-    void alternatingAppendsToSeveralTablesNeedFewSearches() {
-        assertThat(comparisonsPerKey(Family.WRITE, 100)).isLessThan(6);
+    void alternatingAppendsToSeveralTablesNeedFewSearches() throws RocksDBException {
+        assertThat(comparisonsPerKey(Family.WRITE, i -> NewestSection.key(key(i % 4, i))))
+                .isBetween(1.0, 6.0);
+        assertThat(comparisonsPerKey(Family.LOCK, i -> key(i % 4, i))).isBetween(1.0, 6.0);
     }
 
     @Test
-    void theRecordsOfAlternatingRegionsNeedFewSearches() {
-        assertThat(comparisonsPerKey(Family.STATE, 1)).isLessThan(6);
+    void ascendingKeysBetweenOlderOnesNeedFewSearches() throws RocksDBException {
+        comparisonsPerKey(Family.WRITE, i -> NewestSection.key(key(1, 2 * i)));
+
+        assertThat(comparisonsPerKey(Family.WRITE, i -> NewestSection.key(key(1, 2 * i + 1))))
+                .isBetween(1.0, 14.0);
+    }
+
+    @Test
+    void theRecordsOfAlternatingRegionsNeedFewSearches() throws RocksDBException {
+        assertThat(comparisonsPerKey(Family.STATE, i -> key(i % 4, i))).isBetween(1.0, 6.0);
     }
 
     /// Range tombstones have their own skip list, which must not share the hints.
@@ -71,18 +84,17 @@ class MemtableCostTest {
         }
     }
 
-    /// Appends keys to four prefixes in turn.
-    private double comparisonsPerKey(Family family, int keysPerBatch) {
+    /// Inserts keys directly into RocksDB, because the engine's writes switch its counters off.
+    private double comparisonsPerKey(Family family, IntFunction<ByteSlice> keys)
+            throws RocksDBException {
         engine.db().setPerfLevel(PerfLevel.ENABLE_COUNT);
-        try {
+        try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
             PerfContext counters = engine.db().getPerfContext();
             counters.reset();
-            for (int from = 0; from < KEYS; from += keysPerBatch) {
-                EngineBatch batch = new EngineBatch();
-                for (int i = from; i < from + keysPerBatch; i++) {
-                    batch.put(family, key(i % 4, i), ByteSlice.EMPTY);
-                }
-                engine.write(batch);
+            for (int i = 0; i < KEYS; i++) {
+                ByteSlice key = keys.apply(i);
+                engine.db()
+                        .put(engine.handle(family, key), unlogged, key.toByteArray(), new byte[0]);
             }
             return counters.getUserKeyComparisonCount() / (double) KEYS;
         } finally {
@@ -90,7 +102,8 @@ class MemtableCostTest {
         }
     }
 
+    /// Returns a key whose first nine bytes depend only on `prefix`, and differ in the first.
     private static ByteSlice key(int prefix, int number) {
-        return ByteSlice.utf8("%09d%09d".formatted(prefix, number));
+        return ByteSlice.utf8("%d%017d".formatted(prefix, number));
     }
 }
