@@ -11,12 +11,19 @@ import org.jspecify.annotations.Nullable;
 /// Searches the history of one key at a time. It opens a cursor on a generation when a search first
 /// needs that. For one thread; close it before the snapshot.
 final class KeyHistory implements AutoCloseable {
+    /// The limit of [#trend] in either direction. This many searches undo a trend.
+    private static final int TREND_MAX = 2;
+
     private final VersionSnapshot snapshot;
     private final KeyRange versionKeys;
     private final List<Generation> generations;
 
     /// By the position of their generations.
     private final @Nullable Cursor[] cursors;
+
+    /// Where the last searches ended: positive in the generation of the timestamp that they read,
+    /// and negative in that of their key's newest commit.
+    private int trend;
 
     /// @param versionKeys the version prefixes of two user keys, between which all searches lie
     KeyHistory(VersionSnapshot snapshot, KeyRange versionKeys) {
@@ -31,14 +38,19 @@ final class KeyHistory implements AutoCloseable {
     /// Any generation since that timestamp may hold it. The search ends at a version that was replaced
     /// after the timestamp, so it begins with the generation in which that most likely happened. The
     /// next one is that of the newest commit, which is right for a key that has changed only once.
+    /// The keys of one read tend to change alike, so the ends of earlier searches overrule the estimate.
     ///
     /// @param since at most `at`. A deletion before it may be reported as no change
     /// @param newestCommit of the key's newest change
     @Nullable ByteSlice changeAt(
             ByteSlice prefix, Timestamp since, Timestamp at, Timestamp newestCommit) {
         int oldest = positionOf(since);
-        int likely = Math.max(oldest, positionOf(likelyReplacement(at, newestCommit)));
-        int ofNewest = Math.max(likely, positionOf(newestCommit));
+        int ofRead = positionOf(at);
+        int ofNewest = Math.max(ofRead, positionOf(newestCommit));
+        int likely =
+                trend > 0
+                        ? ofRead
+                        : trend < 0 ? ofNewest : positionOf(likelyReplacement(at, newestCommit));
         ByteSlice target = VersionKey.withTimestamp(prefix, at);
         ByteSlice latest = null;
         for (int position : searchOrder(oldest, likely, ofNewest)) {
@@ -49,6 +61,7 @@ final class KeyHistory implements AutoCloseable {
                 continue;
             }
             if (cursor instanceof GenerationCursor found && found.replacedAt().isAfter(at)) {
+                noteEnd(position, ofRead, ofNewest);
                 return entry;
             }
             if (latest == null
@@ -76,6 +89,14 @@ final class KeyHistory implements AutoCloseable {
             if (cursor != null) {
                 cursor.close();
             }
+        }
+    }
+
+    /// Moves the trend towards the generation in which a search ended.
+    private void noteEnd(int position, int ofRead, int ofNewest) {
+        if (ofRead != ofNewest) {
+            int step = position == ofRead ? 1 : position == ofNewest ? -1 : -Integer.signum(trend);
+            trend = Math.clamp((long) trend + step, -TREND_MAX, TREND_MAX);
         }
     }
 

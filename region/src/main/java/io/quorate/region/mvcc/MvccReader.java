@@ -225,19 +225,24 @@ public final class MvccReader implements AutoCloseable {
     }
 
     /// As [#look] for several keys, which are read together, and whose heads are offered to the cache. An element is null where
-    /// the head does not answer the read.
+    /// the head does not answer the read. Until the next call, [#look] then continues from that head.
     List<@Nullable Seen> lookAndCache(
             List<ByteSlice> keys, ReadView view, CachedRows.Reader cache) {
         List<@Nullable ByteSlice> locks = snapshot.getAll(Family.LOCK, keys);
         List<@Nullable ByteSlice> changes = records.newestChanges(keys);
         List<@Nullable Seen> seen = new ArrayList<>(keys.size());
+        heads = new HashMap<>();
         for (int i = 0; i < keys.size(); i++) {
             Cancellation.step();
             KeyHead head = new KeyHead(locks.get(i), changes.get(i), null);
             if (cache.isCurrent()) {
                 cache.keep(keys.get(i), head.encode());
             }
-            seen.add(head.seenBy(keys.get(i), view));
+            Seen ofHead = head.seenBy(keys.get(i), view);
+            if (ofHead == null) {
+                heads.put(keys.get(i), head);
+            }
+            seen.add(ofHead);
         }
         return seen;
     }

@@ -8,10 +8,16 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.cache.CachedRows;
+import io.quorate.region.cache.ColumnCache;
+import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.cache.RowCache;
 import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.mvcc.MvccReader;
+import io.quorate.region.mvcc.PointReads;
+import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
@@ -104,6 +110,58 @@ final class HistoryBudgetsTest {
         engine.write(other);
 
         assertThat(seeksToRead(before, 1)).isEqualTo(1);
+    }
+
+    /// The age of the newest commit misleads for both: it suggests one change for rows that changed
+    /// often and have been idle since, and many for rows that changed once just now.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReadOfManyRowsLearnsWhichGenerationHasTheirVersions(boolean changedOften) {
+        commit(ROWS, 1);
+        Timestamp before = new Timestamp(time);
+        for (int generation = 0; generation < 3; generation++) {
+            time += 1_000;
+            engine.beginGeneration(new Timestamp(time));
+            if (changedOften || generation == 2) {
+                commit(ROWS, 2);
+            }
+        }
+        Timestamp read = changedOften ? new Timestamp(before.value() + 1_002) : before;
+        if (changedOften) {
+            time += 100_000;
+            commit(1, 2);
+        }
+        seeks = 0;
+
+        try (VersionSnapshot now = engine.snapshot();
+                MvccReader reader = new MvccReader(now, KeyRange.ALL)) {
+            for (int row = 0; row < ROWS; row++) {
+                assertThat(reader.valueAt(key(row), read).length()).isEqualTo(1);
+            }
+        }
+
+        assertThat(seeks).isBetween(ROWS, ROWS + 3);
+    }
+
+    @Test
+    void aPointReadOfThePastGetsTheLockAndTheNewestVersionOnce() {
+        commit(1, 1);
+        ReadView before = new ReadView(new Timestamp(time), List.of());
+        commit(1, 2);
+        CachedRows.Reader cache =
+                new ReplicaCache(new ColumnCache(null, 0, 0), new RowCache(0)).rows().reader();
+        gets = 0;
+        seeks = 0;
+
+        try (VersionSnapshot now = engine.snapshot()) {
+            assertThat(
+                            PointReads.read(now, KeyRange.ALL, List.of(key(0)), 1, before, cache)
+                                    .values())
+                    .containsExactly(ByteSlice.of(0));
+        }
+
+        assertThat(gets).isEqualTo(2);
+        assertThat(seeks).isEqualTo(1);
     }
 
     private int seeksToRead(Timestamp at, int expectedBytes) {
