@@ -245,7 +245,7 @@ public final class PrewriteCommand implements WriteCommand {
             if (target.own() != null) {
                 writes.dropPessimisticLock(target.locks(), target.own());
             }
-            ByteSlice inside = writes.placeValue(mutation, request.start(), false);
+            ByteSlice inside = writes.placeValue(mutation, request.start(), true);
             writes.putVersion(
                     target.locks(),
                     commit,

@@ -94,7 +94,9 @@ final class TxnWrites {
 
     /// Keeps a value beside the lock or the version that names it, if it is too long to stand inside;
     /// returns what stands inside.
-    @Nullable ByteSlice placeValue(Mutation mutation, Timestamp start, boolean isBulk) {
+    ///
+    /// @param allowsLonger whether the limit is [ShortValue#BULK_BYTES_MAX]
+    @Nullable ByteSlice placeValue(Mutation mutation, Timestamp start, boolean allowsLonger) {
         if (mutation.kind() != LockKind.PUT) {
             // A receipt stays inside whatever its length: only a PUT refers to DEFAULT.
             return mutation.kind() == LockKind.LOCK && !mutation.value().isEmpty()
@@ -102,7 +104,7 @@ final class TxnWrites {
                     : null;
         }
         if (mutation.value().length()
-                <= (isBulk && reader.usesSections()
+                <= (allowsLonger && reader.usesSections()
                         ? ShortValue.BULK_BYTES_MAX
                         : ShortValue.BYTES_MAX)) {
             return mutation.value();

@@ -10,8 +10,9 @@ public final class ShortValue {
     /// The limit in locks and in the writes of a log entry. A commit repeats such a value.
     public static final int BYTES_MAX = 255;
 
-    /// The same for a prewrite of many keys, from cluster version 4. Repeating such values costs less than having each replica
-    /// write them to DEFAULT, read them back and delete them.
+    /// The same for a one-phase commit, and for a prewrite of many keys, from cluster version 4.
+    /// Repeating the latter's values costs less than having each replica write them to DEFAULT, read
+    /// them back and delete them.
     public static final int BULK_BYTES_MAX = 1 << 10;
 
     /// The limit in a replaced version that a log entry carries, from cluster version 6. Each replica
