@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// Runs the parser and the dictionaries of a configuration over texts, and numbers the words. The numbers continue from
 /// one text to the next.
 public final class Analyzer {
-    /// In UTF-8, of one UTF-16 unit.
-    private static final int UNIT_BYTES_MAX = 3;
-
     private final Configuration configuration;
     private final Notices notices;
     private int position;
@@ -67,7 +64,7 @@ public final class Analyzer {
 
     private boolean fits(String word) {
         int bytesMax = TsVector.LEXEME_BYTES_MAX;
-        if (word.length() <= bytesMax / UNIT_BYTES_MAX || Characters.byteLength(word) <= bytesMax) {
+        if (Characters.fitsInBytes(word, bytesMax)) {
             return true;
         }
         notices.send(

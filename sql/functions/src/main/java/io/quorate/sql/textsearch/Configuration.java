@@ -21,7 +21,8 @@ public record Configuration(long oid, String name, Map<TokenType, List<Dictionar
     }
 
     public List<Dictionary> dictionaries(TokenType type) {
-        return mappings.getOrDefault(type, List.of());
+        List<Dictionary> mapped = mappings.get(type);
+        return mapped == null ? List.of() : mapped;
     }
 
     /// The lexeme of a token. It is empty for a stop word, which takes a position, and null for a token that takes none.

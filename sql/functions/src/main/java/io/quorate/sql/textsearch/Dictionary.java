@@ -82,7 +82,7 @@ public sealed interface Dictionary {
         @Override
         public String lexize(String token) {
             String word = Characters.toLowerCase(token);
-            if (Characters.byteLength(token) > STEMMED_BYTES_MAX) {
+            if (!Characters.fitsInBytes(token, STEMMED_BYTES_MAX)) {
                 return word;
             }
             return StopWords.of(language).contains(word) ? "" : language.stem(word);

@@ -1,6 +1,5 @@
 package io.quorate.sql.json;
 
-import io.quorate.common.check.Check;
 import io.quorate.sql.decimal.Decimals;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -102,13 +101,21 @@ public sealed interface Json {
 
     /// Brings the members into their order.
     static Json of(Map<String, Json> members) {
-        List<String> keys = new ArrayList<>(members.keySet());
-        keys.sort(Json::compareKeys);
-        Map<String, Json> sorted = LinkedHashMap.newLinkedHashMap(keys.size());
+        return ofMembers(new ArrayList<>(members.entrySet()));
+    }
+
+    /// Makes an object of a list of members, which it sorts. Of equal keys the last one stays.
+    static Json ofMembers(List<Map.Entry<String, Json>> members) {
+        members.sort((left, right) -> compareKeys(left.getKey(), right.getKey()));
+        Map<String, Json> sorted = LinkedHashMap.newLinkedHashMap(members.size());
         long bytes = JsonMemory.OBJECT;
         int depth = 0;
-        for (String key : keys) {
-            Json value = Check.present(members.get(key), "a member has a value");
+        for (int i = 0; i < members.size(); i++) {
+            String key = members.get(i).getKey();
+            if (i + 1 < members.size() && key.equals(members.get(i + 1).getKey())) {
+                continue;
+            }
+            Json value = members.get(i).getValue();
             sorted.put(key, value);
             bytes += JsonMemory.MEMBER + key.length() + value.heapBytes();
             depth = Math.max(depth, value.depth());

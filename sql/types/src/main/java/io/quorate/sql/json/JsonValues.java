@@ -2,7 +2,7 @@ package io.quorate.sql.json;
 
 import io.quorate.common.memory.MemoryPool;
 import io.quorate.sql.decimal.Decimals;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -59,10 +59,10 @@ public final class JsonValues implements JsonBuilder<Json> {
 
     @Override
     public Json object(List<String> keys, List<Json> values, int start, int end) {
-        Map<String, Json> members = LinkedHashMap.newLinkedHashMap(keys.size());
+        List<Map.Entry<String, Json>> members = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
-            members.put(keys.get(i), values.get(i));
+            members.add(Map.entry(keys.get(i), values.get(i)));
         }
-        return Json.of(members);
+        return Json.ofMembers(members);
     }
 }

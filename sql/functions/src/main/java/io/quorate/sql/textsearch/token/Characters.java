@@ -6,8 +6,12 @@ public final class Characters {
 
     /// Maps each character by itself, so a final sigma gets no special form.
     public static String toLowerCase(String text) {
+        int unchanged = 0;
+        while (unchanged < text.length() && isLowerAscii(text.charAt(unchanged))) {
+            unchanged++;
+        }
         StringBuilder lower = null;
-        for (int i = 0; i < text.length(); ) {
+        for (int i = unchanged; i < text.length(); ) {
             int c = text.codePointAt(i);
             int mapped = Character.toLowerCase(c);
             if (lower == null && mapped != c) {
@@ -19,6 +23,16 @@ public final class Characters {
             i += Character.charCount(c);
         }
         return lower == null ? text : lower.toString();
+    }
+
+    private static boolean isLowerAscii(char c) {
+        return c < 0x80 && (c < 'A' || c > 'Z');
+    }
+
+    /// Returns whether a text has at most this many bytes in UTF-8.
+    public static boolean fitsInBytes(String text, int bytesMax) {
+        // No UTF-16 unit takes more than three bytes.
+        return text.length() <= bytesMax / 3 || byteLength(text) <= bytesMax;
     }
 
     /// The length in UTF-8.

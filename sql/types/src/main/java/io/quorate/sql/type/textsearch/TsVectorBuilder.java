@@ -3,11 +3,8 @@ package io.quorate.sql.type.textsearch;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.type.ValueSize;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /// Collects lexemes and positions in any order. A position that is given twice gets the higher weight. Lexemes and
@@ -41,8 +38,8 @@ public final class TsVectorBuilder {
     }
 
     public TsVector build() {
-        List<Entry> sorted = new ArrayList<>(entries.values());
-        sorted.sort(Comparator.comparing(entry -> entry.lexeme));
+        Entry[] sorted = entries.values().toArray(new Entry[0]);
+        Arrays.sort(sorted, TsVectorBuilder::compare);
         TsVector.Appender out = new TsVector.Appender();
         for (Entry entry : sorted) {
             out.append(
@@ -52,6 +49,12 @@ public final class TsVectorBuilder {
                             : Arrays.copyOf(entry.packed, entry.count));
         }
         return out.finish();
+    }
+
+    private static int compare(Entry one, Entry other) {
+        return one.head == other.head
+                ? one.lexeme.compareTo(other.lexeme)
+                : Integer.compareUnsigned(one.head, other.head);
     }
 
     private Entry entry(String lexeme) {
@@ -73,6 +76,9 @@ public final class TsVectorBuilder {
     private static final class Entry {
         final ByteSlice lexeme;
 
+        /// The lexeme's first four bytes, filled with zeros. They decide most comparisons.
+        final int head;
+
         /// Ascending by position.
         int[] packed = NONE;
 
@@ -80,6 +86,11 @@ public final class TsVectorBuilder {
 
         Entry(ByteSlice lexeme) {
             this.lexeme = lexeme;
+            int first = 0;
+            for (int i = 0; i < Integer.BYTES; i++) {
+                first = first << Byte.SIZE | (i < lexeme.length() ? lexeme.get(i) & 0xff : 0);
+            }
+            head = first;
         }
 
         void add(int added, int countMax) {
