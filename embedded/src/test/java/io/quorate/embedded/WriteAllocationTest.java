@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 @Order(2)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WriteAllocationTest {
-    private static final int ENTRY_BYTES_MAX = 4_600;
+    private static final int ENTRY_BYTES_MAX = 3_900;
     private static final int FIRING_BYTES_MAX = 21_000;
 
     private static final int ROUNDS = 6;

@@ -112,6 +112,12 @@ public final class ByteSlice implements Comparable<ByteSlice> {
         System.arraycopy(array, offset, target, targetOffset, length);
     }
 
+    /// Copies the eight bytes from `index` on.
+    public void copyLongTo(int index, byte[] target, int targetOffset) {
+        Objects.checkFromIndexSize(index, Long.BYTES, length);
+        LONGS.set(target, targetOffset, (long) LONGS.get(array, offset + index));
+    }
+
     /// Appends the bytes to a buffer, and returns that.
     public ByteBuffer copyTo(ByteBuffer target) {
         return target.put(array, offset, length);

@@ -39,7 +39,7 @@ public final class CachedRows {
         writes.incrementAndGet();
     }
 
-    /// @param updates one for each key; asked for only if anything is cached
+    /// @param updates one for each key, in ascending order; asked for only if anything is cached
     void endWrite(Supplier<List<HeadUpdate>> updates) {
         update(updates);
         writes.incrementAndGet();

@@ -109,22 +109,45 @@ public final class CachedSpans {
         }
     }
 
+    /// @param updates in ascending order of their keys
     void update(List<HeadUpdate> updates) {
         if (isEmpty) {
             return;
         }
         lock.lock();
         try {
-            updates.forEach(update -> {
+            int position = 0;
+            while (position < updates.size()) {
+                HeadUpdate update = updates.get(position++);
                 Span span = holding(update.key());
                 if (span != null) {
                     span.update(update.key(), update);
+                } else if (position < updates.size()) {
+                    position = firstFrom(updates, spans.higherKey(update.key()), position);
                 }
-            });
+            }
         } finally {
             lock.unlock();
         }
         budget.trim();
+    }
+
+    /// Returns the first position, from a given one on, whose key is not below a bound.
+    ///
+    /// @param bound null for the end of all keys
+    private static int firstFrom(
+            List<HeadUpdate> updates, @Nullable ByteSlice bound, int position) {
+        int low = position;
+        int high = updates.size();
+        while (bound != null && low < high) {
+            int middle = (low + high) >>> 1;
+            if (updates.get(middle).key().compareTo(bound) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return high;
     }
 
     void clear() {

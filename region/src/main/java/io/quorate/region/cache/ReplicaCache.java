@@ -100,7 +100,7 @@ public final class ReplicaCache {
 
     /// The write is in the engine.
     ///
-    /// @param updates to cached heads, by key; evaluated only if any are cached
+    /// @param updates to cached heads, in key order; evaluated only if any are cached
     public void endWrite(Supplier<List<HeadUpdate>> updates) {
         rows.endWrite(updates);
         lock.lock();

@@ -64,7 +64,7 @@ public final class VersionKey {
         byte[] key = new byte[zeros + keyBytes];
         int whole = keyBytes / GROUP_BYTES;
         for (int group = 0; group < whole; group++) {
-            LONGS.set(key, zeros + group * GROUP_BYTES, prefix.getLong(group * (GROUP_BYTES + 1)));
+            prefix.copyLongTo(group * (GROUP_BYTES + 1), key, zeros + group * GROUP_BYTES);
         }
         for (int i = whole * GROUP_BYTES; i < keyBytes; i++) {
             key[zeros + i] = prefix.get(i + whole);
@@ -119,7 +119,7 @@ public final class VersionKey {
         int whole = groups - 1;
         for (int group = 0; group < whole; group++) {
             int at = group * (GROUP_BYTES + 1);
-            LONGS.set(encoded, at, key.getLong(group * GROUP_BYTES));
+            key.copyLongTo(group * GROUP_BYTES, encoded, at);
             encoded[at + GROUP_BYTES] = (byte) 0xff;
         }
         for (int i = whole * GROUP_BYTES; i < key.length(); i++) {

@@ -28,7 +28,11 @@ public record Generation(ByteSlice prefix, Timestamp newest) {
 
     /// Returns whether a stored key of WRITE belongs to a generation other than the first.
     public static boolean isInKeySpace(ByteSlice storedKey) {
-        return storedKey.startsWith(KEY_SPACE);
+        // The last byte of the prefix tells most keys apart.
+        int last = KEY_SPACE.length() - 1;
+        return storedKey.length() > last
+                && storedKey.get(last) == KEY_SPACE.get(last)
+                && storedKey.startsWith(KEY_SPACE);
     }
 
     static Generation numbered(int number, Timestamp newest) {

@@ -7,6 +7,7 @@ import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,66 +15,89 @@ import org.jspecify.annotations.Nullable;
 /// The locks, values and write records of a batch, grouped by user key. Each key is decoded once,
 /// and the engine and the caches then share the groups.
 public final class KeyedWrites {
-    private final List<OfKey> keys;
+    private static final Comparator<Write> KEY_ORDER = (one, other) -> one.key.compareTo(other.key);
+
+    private final List<Write> keys;
     private final List<EngineBatch.Write> state = new ArrayList<>();
-    private final int lookups;
-    private final boolean hasRecords;
-    private final boolean deletesRecords;
-    private final Timestamp newest;
+    private final int size;
 
-    /// One write to a user key.
-    ///
-    /// @param sectionKey of a write record: its key in the newest section, of which `key` is a part
-    /// @param replaced of a change: the [entry][NewestSection] that it follows, or no bytes if the
-    ///     key had no row. Null if the store has to look that up
-    public record Write(
-            ByteSlice key,
-            @Nullable ByteSlice sectionKey,
-            EngineBatch.Write stored,
-            @Nullable ByteSlice replaced) {}
+    // Changed only by the constructor.
+    private int lookups;
+    private boolean hasRecords;
+    private boolean deletesRecords;
+    private long newest;
+    private boolean isAscending = true;
+    private @Nullable Write last;
 
-    /// All writes to one user key, in the order of the batch.
-    public record OfKey(ByteSlice key, List<Write> writes) {}
+    /// One write to a user key, with a link to the key's next write. A cache may keep it, so it
+    /// refers to no other key.
+    public static final class Write {
+        private final ByteSlice key;
+        private final @Nullable ByteSlice sectionKey;
+        private final EngineBatch.Write stored;
+        private final @Nullable ByteSlice replaced;
+        private @Nullable Write next;
+
+        private Write(
+                ByteSlice key,
+                @Nullable ByteSlice sectionKey,
+                EngineBatch.Write stored,
+                @Nullable ByteSlice replaced) {
+            this.key = key;
+            this.sectionKey = sectionKey;
+            this.stored = stored;
+            this.replaced = replaced;
+        }
+
+        public ByteSlice key() {
+            return key;
+        }
+
+        public EngineBatch.Write stored() {
+            return stored;
+        }
+
+        /// Returns the batch's next write to the same user key, if there is one.
+        public @Nullable Write next() {
+            return next;
+        }
+
+        /// Returns the key of a write record in the newest section; null for a lock or a value.
+        @Nullable ByteSlice sectionKey() {
+            return sectionKey;
+        }
+
+        /// Returns the [entry][NewestSection] that a change follows, or no bytes if the key had no
+        /// row. Returns null if the store has to look that up.
+        @Nullable ByteSlice replaced() {
+            return replaced;
+        }
+    }
 
     /// Groups a batch. Its writes to STATE have no user key, and are kept apart.
     ///
     /// @param replaced the [Write#replaced] of the batch's first writes, by position
     public KeyedWrites(EngineBatch batch, List<@Nullable ByteSlice> replaced) {
-        List<Write> all = new ArrayList<>(batch.writes().size());
-        int unknown = 0;
-        boolean records = false;
-        boolean deletes = false;
-        long newestValue = 0;
-        for (int i = 0; i < batch.writes().size(); i++) {
-            EngineBatch.Write write = batch.writes().get(i);
-            ByteSlice before = i < replaced.size() ? replaced.get(i) : null;
+        List<EngineBatch.Write> writes = batch.writes();
+        size = writes.size();
+        keys = new ArrayList<>(size);
+        int known = replaced.size();
+        for (int i = 0; i < size; i++) {
+            EngineBatch.Write write = writes.get(i);
             if (write.family() == Family.WRITE) {
-                ByteSlice record = write.value();
-                records = true;
-                deletes |= record == null;
-                if (before == null && (record == null || WriteRecord.isChange(record))) {
-                    unknown++;
-                }
-                newestValue = Math.max(newestValue, VersionKey.timestampValue(write.key()));
-            }
-            if (write.family() == Family.STATE) {
-                state.add(write);
-            } else if (write.family() == Family.WRITE) {
-                ByteSlice sectionKey = NewestSection.keyOfVersion(write.key());
-                all.add(new Write(NewestSection.userKey(sectionKey), sectionKey, write, before));
+                addRecord(write, i < known ? replaced.get(i) : null);
+            } else if (write.family() == Family.LOCK) {
+                append(new Write(write.key(), null, write, null));
+            } else if (write.family() == Family.DEFAULT) {
+                append(new Write(VersionKey.userKey(write.key()), null, write, null));
             } else {
-                ByteSlice key =
-                        write.family() == Family.LOCK
-                                ? write.key()
-                                : VersionKey.userKey(write.key());
-                all.add(new Write(key, null, write, null));
+                state.add(write);
             }
         }
-        lookups = unknown;
-        hasRecords = records;
-        deletesRecords = deletes;
-        newest = new Timestamp(newestValue);
-        keys = grouped(all);
+        // The keys of one command mostly ascend already.
+        if (!isAscending) {
+            regroup();
+        }
     }
 
     /// Groups a batch whose replaced versions are unknown.
@@ -81,9 +105,29 @@ public final class KeyedWrites {
         return new KeyedWrites(batch, List.of());
     }
 
-    /// Returns the groups in ascending order of their keys.
-    public List<OfKey> keys() {
+    /// Returns the first write to each user key, in ascending order of the keys.
+    public List<Write> keys() {
         return keys;
+    }
+
+    /// Returns the first position in [#keys], from a given one on, whose key is not below a bound.
+    public int firstFrom(ByteSlice bound, int position) {
+        int low = position;
+        int high = keys.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (keys.get(middle).key.compareTo(bound) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /// Returns the number of writes in the batch.
+    public int size() {
+        return size;
     }
 
     List<EngineBatch.Write> state() {
@@ -105,29 +149,45 @@ public final class KeyedWrites {
 
     /// Returns the greatest timestamp of a write record, or zero.
     Timestamp newest() {
-        return newest;
+        return new Timestamp(newest);
     }
 
-    private static List<OfKey> grouped(List<Write> writes) {
-        // The sort is stable, and a command's keys mostly ascend already.
-        writes.sort(Comparator.comparing(Write::key));
-        List<OfKey> groups = new ArrayList<>(writes.size());
-        int first = 0;
-        while (first < writes.size()) {
-            Write head = writes.get(first);
-            int end = first + 1;
-            while (end < writes.size() && writes.get(end).key().equals(head.key())) {
-                end++;
-            }
-            // A cache may keep a group, which must not hold the whole batch.
-            groups.add(
-                    new OfKey(
-                            head.key(),
-                            end == first + 1
-                                    ? List.of(head)
-                                    : List.copyOf(writes.subList(first, end))));
-            first = end;
+    private void addRecord(EngineBatch.Write write, @Nullable ByteSlice replaced) {
+        ByteSlice record = write.value();
+        hasRecords = true;
+        deletesRecords |= record == null;
+        if (replaced == null && (record == null || WriteRecord.isChange(record))) {
+            lookups++;
         }
-        return groups;
+        newest = Math.max(newest, VersionKey.timestampValue(write.key()));
+        ByteSlice sectionKey = NewestSection.keyOfVersion(write.key());
+        append(new Write(NewestSection.userKey(sectionKey), sectionKey, write, replaced));
+    }
+
+    /// Adds a chain of writes. It continues the chain before it if that has the same key.
+    private void append(Write first) {
+        int order = last == null ? 1 : first.key.compareTo(last.key);
+        if (last != null && order == 0) {
+            last.next = first;
+        } else {
+            keys.add(first);
+            isAscending &= order > 0;
+        }
+        Write end = first;
+        while (end.next != null) {
+            end = end.next;
+        }
+        last = end;
+    }
+
+    /// Sorts the chains, and joins those of one key. The sort is stable.
+    private void regroup() {
+        Write[] chains = keys.toArray(new Write[0]);
+        Arrays.sort(chains, KEY_ORDER);
+        keys.clear();
+        last = null;
+        for (Write chain : chains) {
+            append(chain);
+        }
     }
 }

@@ -29,7 +29,7 @@ final class SectionWriter {
     private final Frontier frontier;
     private final Generations generations;
 
-    // The translated writes. In this order they are sorted, as the engine wants them.
+    // The translated writes. Each list ascends by user key, which shortens the memtable's searches.
     private final List<Write> values = new ArrayList<>();
     private final List<Write> locks = new ArrayList<>();
     private final List<Write> entries = new ArrayList<>();
@@ -102,17 +102,17 @@ final class SectionWriter {
         stored.write(copies);
     }
 
-    private void translate(KeyedWrites.OfKey group) {
-        beginKey(group.key());
-        for (int i = 0; i < group.writes().size(); i++) {
-            KeyedWrites.Write keyed = group.writes().get(i);
+    private void translate(KeyedWrites.Write first) {
+        beginKey(first.key());
+        Write lastLock = null;
+        for (KeyedWrites.Write keyed = first; keyed != null; keyed = keyed.next()) {
             knownSectionKey = knownSectionKey == null ? keyed.sectionKey() : knownSectionKey;
             Write write = keyed.stored();
             ByteSlice value = write.value();
             if (write.family() == Family.DEFAULT) {
                 values.add(write);
             } else if (write.family() == Family.LOCK) {
-                locks.add(write);
+                lastLock = write;
             } else if (value == null) {
                 delete(write.key());
             } else if (WriteRecord.isChange(value)) {
@@ -120,6 +120,10 @@ final class SectionWriter {
             } else {
                 putInHistory(write.key(), value);
             }
+        }
+        // A batch is atomic, so no reader could see the key's earlier locks.
+        if (lastLock != null) {
+            locks.add(lastLock);
         }
         endKey();
     }

@@ -302,7 +302,7 @@ public final class VersionEngine implements StorageEngine {
             if (region.hasRecords()) {
                 newestWritten.accumulateAndGet(region.newest().value(), Math::max);
                 if (watcher != null) {
-                    region.keys().forEach(group -> watcher.add(group.key()));
+                    region.keys().forEach(write -> watcher.add(write.key()));
                 }
             }
         }

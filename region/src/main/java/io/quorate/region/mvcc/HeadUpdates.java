@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
 /// All writes of a batch to one key. They change its head in one step, so that no reader sees a lock gone before its
 /// version is there.
 public final class HeadUpdates implements HeadUpdate {
-    private final KeyedWrites.OfKey group;
+    private final KeyedWrites.Write first;
 
-    private HeadUpdates(KeyedWrites.OfKey group) {
-        this.group = group;
+    private HeadUpdates(KeyedWrites.Write first) {
+        this.first = first;
     }
 
-    /// Returns the updates of the keys whose heads a batch changes.
+    /// Returns the updates of the keys whose heads a batch changes, in ascending order of the keys.
     public static List<HeadUpdate> of(KeyedWrites batch) {
         List<HeadUpdate> updates = new ArrayList<>(batch.keys().size());
-        for (KeyedWrites.OfKey group : batch.keys()) {
-            for (int i = 0; i < group.writes().size(); i++) {
-                if (concernsHead(group.writes().get(i).stored())) {
-                    updates.add(new HeadUpdates(group));
+        for (KeyedWrites.Write first : batch.keys()) {
+            for (KeyedWrites.Write keyed = first; keyed != null; keyed = keyed.next()) {
+                if (concernsHead(keyed.stored())) {
+                    updates.add(new HeadUpdates(keyed));
                     break;
                 }
             }
@@ -42,13 +42,13 @@ public final class HeadUpdates implements HeadUpdate {
 
     @Override
     public ByteSlice key() {
-        return group.key();
+        return first.key();
     }
 
     @Override
     public @Nullable ByteSlice apply(ByteSlice before) {
         KeyHead head = KeyHead.decode(before);
-        for (KeyedWrites.Write keyed : group.writes()) {
+        for (KeyedWrites.Write keyed = first; keyed != null; keyed = keyed.next()) {
             EngineBatch.Write write = keyed.stored();
             if (!concernsHead(write)) {
                 continue;

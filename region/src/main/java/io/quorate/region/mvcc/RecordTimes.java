@@ -26,6 +26,13 @@ public final class RecordTimes {
         /// Pairs of the latest record timestamp and the latest start timestamp.
         private final AtomicLongArray newest = new AtomicLongArray(2 * SLOTS);
 
+        private void raise(int index, long timestamp) {
+            long before = newest.get(index);
+            while (before < timestamp && !newest.compareAndSet(index, before, timestamp)) {
+                before = newest.get(index);
+            }
+        }
+
         private static int slotOf(ByteSlice prefix) {
             return 2 * (prefix.hashCode() & (SLOTS - 1));
         }
@@ -41,9 +48,8 @@ public final class RecordTimes {
     public void add(ByteSlice versionKey, @Nullable ByteSlice record) {
         int slot = Table.slotOf(VersionKey.prefixOf(versionKey));
         long at = VersionKey.timestampValue(versionKey);
-        table.newest.accumulateAndGet(slot, at, Math::max);
-        table.newest.accumulateAndGet(
-                slot + 1, record == null ? at : WriteRecord.latestStart(record, at), Math::max);
+        table.raise(slot, at);
+        table.raise(slot + 1, record == null ? at : WriteRecord.latestStart(record, at));
     }
 
     /// Reports records of unknown keys: those of the engine at a start, of a snapshot, a merged region or a file.

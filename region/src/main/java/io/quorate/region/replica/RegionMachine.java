@@ -536,8 +536,8 @@ final class RegionMachine implements BatchingMachine {
         }
         changes.addKeysOf(batch.writes, batch.applied.index());
         KeyedWrites writes = new KeyedWrites(batch.writes, batch.replaced);
-        cache.beginWrite(() -> writes.keys().stream().map(KeyedWrites.OfKey::key).toList());
-        cache.dead().beginWrite(batch.writes);
+        cache.beginWrite(() -> writes.keys().stream().map(KeyedWrites.Write::key).toList());
+        cache.dead().beginWrite(writes);
         return writes;
     }
 
@@ -763,11 +763,11 @@ final class RegionMachine implements BatchingMachine {
                 replaced.add(null);
             }
             replaced.addAll(write.replaced());
+            writes.writes().addAll(write.writes().writes());
             long records = 0;
             long newest = applied.newest().value();
             for (EngineBatch.Write one : write.writes().writes()) {
                 ByteSlice value = one.value();
-                writes.add(one);
                 if (value != null && one.family() != Family.LOCK) {
                     versionBytes += (long) one.key().length() + value.length();
                 }

@@ -1,8 +1,8 @@
 package io.quorate.region.skip;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.layout.KeyedWrites;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,11 +26,11 @@ public final class DeadSpans {
 
     private SpanSet versions = SpanSet.EMPTY;
     private SpanSet locks = SpanSet.EMPTY;
-    private @Nullable EngineBatch underway;
+    private @Nullable KeyedWrites underway;
     private long reads;
 
     /// Before a batch is written to the engine; one at a time.
-    public void beginWrite(EngineBatch batch) {
+    public void beginWrite(KeyedWrites batch) {
         lock.lock();
         try {
             underway = batch;
@@ -88,7 +88,7 @@ public final class DeadSpans {
         final LongAdder deadKeys;
 
         /// Guarded by the replica's `lock`, as all below.
-        private final List<EngineBatch> written = new ArrayList<>(0);
+        private final List<KeyedWrites> written = new ArrayList<>(0);
 
         private final SpanSet versionsBefore = versions;
         private final SpanSet locksBefore = locks;
@@ -130,16 +130,16 @@ public final class DeadSpans {
 
         private SpanSet unwritten(SpanSet spans, Layout layout) {
             SpanSet left = isDisabled ? SpanSet.EMPTY : spans;
-            for (EngineBatch batch : written) {
+            for (KeyedWrites batch : written) {
                 left = left.without(batch, layout);
             }
             return left;
         }
 
-        private void note(EngineBatch batch) {
+        private void note(KeyedWrites batch) {
             if (!isDisabled) {
                 written.add(batch);
-                records += batch.writes().size();
+                records += batch.size();
                 if (records > RECORDS_MAX) {
                     disable();
                 }

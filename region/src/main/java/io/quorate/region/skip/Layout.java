@@ -1,32 +1,31 @@
 package io.quorate.region.skip;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.KeyedWrites;
 import io.quorate.region.layout.VersionSnapshot;
-import org.jspecify.annotations.Nullable;
 
 /// What a span of user keys is empty of.
 enum Layout {
     VERSIONS,
     LOCKS;
 
-    /// The user key at which a write may add a row or a lock; null if there is none.
-    @Nullable ByteSlice addedKey(EngineBatch.Write write) {
-        ByteSlice value = write.value();
-        if (value == null) {
-            return null;
+    /// Returns whether the writes to one key may add a row or a lock.
+    boolean isAddedBy(KeyedWrites.Write first) {
+        for (KeyedWrites.Write keyed = first; keyed != null; keyed = keyed.next()) {
+            Family family = keyed.stored().family();
+            ByteSlice value = keyed.stored().value();
+            if (value != null
+                    && (this == LOCKS
+                            ? family == Family.LOCK
+                            : family == Family.WRITE && WriteRecord.isChange(value))) {
+                return true;
+            }
         }
-        if (this == LOCKS) {
-            return write.family() == Family.LOCK ? write.key() : null;
-        }
-        return write.family() == Family.WRITE && WriteRecord.isChange(value)
-                ? VersionKey.userKey(write.key())
-                : null;
+        return false;
     }
 
     /// @param tombstonesMax 0 for a cursor that never gives up

@@ -1,7 +1,7 @@
 package io.quorate.region.skip;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.region.api.EngineBatch;
+import io.quorate.region.layout.KeyedWrites;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,21 +68,14 @@ final class SpanSet {
     }
 
     /// Without the keys that a batch writes to. Removing a record brings no row back.
-    SpanSet without(EngineBatch batch, Layout layout) {
+    SpanSet without(KeyedWrites batch, Layout layout) {
         if (spans.isEmpty()) {
             return this;
         }
-        List<ByteSlice> hits = new ArrayList<>(0);
-        for (EngineBatch.Write write : batch.writes()) {
-            ByteSlice key = layout.addedKey(write);
-            if (key != null && holds(key)) {
-                hits.add(key);
-            }
-        }
+        List<ByteSlice> hits = keysAddedInside(batch, layout);
         if (hits.isEmpty()) {
             return this;
         }
-        hits.sort(null);
         List<Span> left = new ArrayList<>(spans.size() + 1);
         int next = 0;
         for (Span span : spans) {
@@ -99,9 +92,28 @@ final class SpanSet {
         return bounded(left);
     }
 
-    private boolean holds(ByteSlice key) {
-        int index = firstEndingAfter(key);
-        return index < spans.size() && spans.get(index).from.compareTo(key) <= 0;
+    /// Lists the keys in the spans to which a batch adds something, in ascending order. The keys
+    /// between two spans are skipped together.
+    private List<ByteSlice> keysAddedInside(KeyedWrites batch, Layout layout) {
+        List<ByteSlice> inside = new ArrayList<>(0);
+        int position = 0;
+        while (position < batch.keys().size()) {
+            KeyedWrites.Write write = batch.keys().get(position++);
+            if (!layout.isAddedBy(write)) {
+                continue;
+            }
+            int index = firstEndingAfter(write.key());
+            if (index == spans.size()) {
+                break;
+            }
+            ByteSlice from = spans.get(index).from;
+            if (from.compareTo(write.key()) <= 0) {
+                inside.add(write.key());
+            } else {
+                position = batch.firstFrom(from, position);
+            }
+        }
+        return inside;
     }
 
     private static void cut(Span span, List<ByteSlice> keys, List<Span> parts) {

@@ -22,6 +22,7 @@ import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.format.WriteRecord.Kind;
 import io.quorate.region.layout.Converted;
+import io.quorate.region.layout.KeyedWrites;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.skip.DeadSpans;
 import io.quorate.region.skip.SkippingSnapshot;
@@ -281,7 +282,7 @@ class DeadSpansTest {
                                             ? write.key()
                                             : VersionKey.userKey(write.key()))
                             .toList());
-            known.dead().beginWrite(batch);
+            known.dead().beginWrite(KeyedWrites.of(batch));
         }
 
         void end() {
