@@ -10,7 +10,6 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.quorate.common.env.Env;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.pgwire.codec.FrontendDecoder;
-import io.quorate.pgwire.internal.HeapReceiveBuffers;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.internal.LoginThrottle;

@@ -5,7 +5,6 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.internal.SocketUtils;
-import io.quorate.pgwire.internal.HeapReceiveBuffers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -14,12 +13,12 @@ import java.util.List;
 /// A connection without TLS, to which a thread may write without waking the event loop.
 final class PlainChannel extends NioSocketChannel {
     PlainChannel() {
-        config().setRecvByteBufAllocator(new HeapReceiveBuffers());
+        config().setRecvByteBufAllocator(new ReceiveBuffer());
     }
 
     private PlainChannel(Channel listener, SocketChannel socket) {
         super(listener, socket);
-        config().setRecvByteBufAllocator(new HeapReceiveBuffers());
+        config().setRecvByteBufAllocator(new ReceiveBuffer());
     }
 
     /// Whether the socket has taken all that was written through Netty. For any thread.

@@ -1,4 +1,4 @@
-package io.quorate.pgwire.internal;
+package io.quorate.pgwire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -7,12 +7,12 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /// Reads a socket into plain heap buffers. Most messages are short, and a pooled direct buffer costs more to take, decode
 /// and release than their bytes cost to copy.
-public final class HeapReceiveBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
+final class HeapReceiveBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
     private static final int BYTES_MIN = 512;
     private static final int BYTES_MAX = 64 << 10;
     private static final int READS_PER_POLL = 16;
 
-    public HeapReceiveBuffers() {
+    HeapReceiveBuffers() {
         super(READS_PER_POLL);
     }
 
