@@ -4,17 +4,17 @@ import io.quorate.common.check.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A value that one thread will give and others wait for. It is completed once; later tries are
 /// ignored and answered with false. Values are never null.
 public final class Promise<T> {
-    private final ReentrantLock lock = new ReentrantLock();
-    private final List<Thread> waiters = new ArrayList<>(1);
-    private final List<Consumer<? super T>> listeners = new ArrayList<>(0);
+    // Written under this object's monitor. Each list is made for its first element, and is taken by
+    // the thread that gives the value.
     private volatile @Nullable T value;
+    private @Nullable List<Thread> waiters;
+    private @Nullable List<Consumer<? super T>> listeners;
 
     public static <T> Promise<T> completed(T value) {
         Promise<T> promise = new Promise<>();
@@ -24,20 +24,24 @@ public final class Promise<T> {
 
     /// Gives the value; true if this call was the first.
     public boolean complete(T newValue) {
+        List<Thread> toWake;
         List<Consumer<? super T>> toTell;
-        lock.lock();
-        try {
+        synchronized (this) {
             if (value != null) {
                 return false;
             }
             value = newValue;
-            toTell = List.copyOf(listeners);
-            waiters.forEach(LockSupport::unpark);
-            waiters.clear();
-        } finally {
-            lock.unlock();
+            toWake = waiters;
+            toTell = listeners;
+            waiters = null;
+            listeners = null;
         }
-        toTell.forEach(listener -> listener.accept(newValue));
+        if (toWake != null) {
+            toWake.forEach(LockSupport::unpark);
+        }
+        if (toTell != null) {
+            toTell.forEach(listener -> listener.accept(newValue));
+        }
         return true;
     }
 
@@ -111,25 +115,22 @@ public final class Promise<T> {
     /// it. The listener must be short and never block.
     public void whenDone(Consumer<? super T> listener) {
         T now;
-        lock.lock();
-        try {
+        synchronized (this) {
             now = value;
             if (now == null) {
+                if (listeners == null) {
+                    listeners = new ArrayList<>(1);
+                }
                 listeners.add(listener);
                 return;
             }
-        } finally {
-            lock.unlock();
         }
         listener.accept(now);
     }
 
-    void removeListener(Consumer<? super T> listener) {
-        lock.lock();
-        try {
+    synchronized void removeListener(Consumer<? super T> listener) {
+        if (listeners != null) {
             listeners.remove(listener);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -140,23 +141,18 @@ public final class Promise<T> {
     }
 
     /// From now until [#delist], the value unparks the calling thread.
-    void enlist() {
-        lock.lock();
-        try {
-            if (value == null) {
-                waiters.add(Thread.currentThread());
+    synchronized void enlist() {
+        if (value == null) {
+            if (waiters == null) {
+                waiters = new ArrayList<>(1);
             }
-        } finally {
-            lock.unlock();
+            waiters.add(Thread.currentThread());
         }
     }
 
-    void delist() {
-        lock.lock();
-        try {
+    synchronized void delist() {
+        if (waiters != null) {
             waiters.remove(Thread.currentThread());
-        } finally {
-            lock.unlock();
         }
     }
 }
