@@ -1,5 +1,7 @@
 package io.quorate.common.env;
 
+import org.jspecify.annotations.Nullable;
+
 /// A node of the cluster, and the one store it has. Positive.
 public record NodeId(int value) implements Comparable<NodeId> {
     public NodeId {
@@ -11,6 +13,17 @@ public record NodeId(int value) implements Comparable<NodeId> {
     @Override
     public int compareTo(NodeId other) {
         return Integer.compare(value, other.value);
+    }
+
+    /// Written out, because the derived method is slow until the optimizing compiler inlines it.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeId that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return value;
     }
 
     @Override

@@ -237,7 +237,12 @@ public final class GroupHandle implements LocalGroup {
 
     /// For the loop, before anything of its round leaves the store.
     void show(GroupStatus newStatus) {
-        if (!newStatus.equals(status)) {
+        // Nearly every round moves an index, which is cheaper to compare than the whole record.
+        GroupStatus shown = status;
+        if (newStatus.lastIndex() != shown.lastIndex()
+                || newStatus.commitIndex() != shown.commitIndex()
+                || newStatus.appliedIndex() != shown.appliedIndex()
+                || !newStatus.equals(shown)) {
             status = newStatus;
             changes.mark(id());
         }
