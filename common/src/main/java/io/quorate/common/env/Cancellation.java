@@ -61,6 +61,12 @@ public final class Cancellation {
         return ScopedValue.where(WORK, new Work(this, new Turn(env))).call(body::get);
     }
 
+    /// As [#call], and binds further scoped values in the same step. A nested scope adds several
+    /// frames, which a virtual thread saves and restores at each wait.
+    public <T> T callWith(Env env, ScopedValue.Carrier bindings, Supplier<T> body) {
+        return bindings.where(WORK, new Work(this, new Turn(env))).call(body::get);
+    }
+
     /// As [#call], but the calling thread's cancellation ends the work too.
     public <T> T callNested(Env env, Supplier<T> body) {
         Promise<String> outer = work().cancellation.reason;

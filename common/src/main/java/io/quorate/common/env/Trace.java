@@ -82,6 +82,16 @@ public final class Trace {
         ScopedValue.where(CURRENT, this).run(body);
     }
 
+    /// Returns the binding of [#call], for a caller that binds other scoped values in the same step.
+    public ScopedValue.Carrier binding() {
+        return ScopedValue.where(CURRENT, this);
+    }
+
+    /// Returns the given bindings together with that of [#call].
+    public ScopedValue.Carrier addTo(ScopedValue.Carrier bindings) {
+        return bindings.where(CURRENT, this);
+    }
+
     // Counts.
 
     public void addRoundTrips(long count) {

@@ -48,13 +48,24 @@ public final class StatementMemory {
     /// Runs a request with this as the thread's statement memory.
     public <T> T call(Supplier<T> request) {
         try {
-            return ScopedValue.where(CURRENT, this).call(request::get);
+            return binding().call(request::get);
         } finally {
-            pinnedBytes = 0;
-            innerPeakBytes = 0;
-            arguments.clear();
-            peak.release();
+            endRequest();
         }
+    }
+
+    /// Returns the binding of [#call], for a caller that binds other scoped values in the same
+    /// step. That caller must call [#endRequest] after each request.
+    public ScopedValue.Carrier binding() {
+        return ScopedValue.where(CURRENT, this);
+    }
+
+    /// Stops counting the values of the request that has ended.
+    public void endRequest() {
+        pinnedBytes = 0;
+        innerPeakBytes = 0;
+        arguments.clear();
+        peak.release();
     }
 
     /// The tokens and the syntax tree of the text that was sent.

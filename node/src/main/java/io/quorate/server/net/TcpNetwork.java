@@ -550,7 +550,10 @@ public final class TcpNetwork implements Network, AutoCloseable {
             answering.put(call.id(), cancellation);
             Runnable handling =
                     () -> {
-                        Frame reply = cancellation.call(env(), () -> reply(target, call));
+                        Trace trace = new Trace(call.level());
+                        Frame reply =
+                                cancellation.callWith(
+                                        env(), trace.binding(), () -> reply(target, call, trace));
                         answering.remove(call.id());
                         noteReply(sender, reply);
                         Outbox.of(channel).send(reply);
@@ -558,10 +561,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
             priority.start(env().tasks(), call.service(), handling);
         }
 
-        private Frame reply(Served<?, ?> target, Frame.Call call) {
+        private Frame reply(Served<?, ?> target, Frame.Call call, Trace trace) {
             try {
-                Trace trace = new Trace(call.level());
-                ByteSlice reply = trace.call(() -> target.answer(sender, call.request()));
+                ByteSlice reply = target.answer(sender, call.request());
                 return isOversized(call.service(), reply)
                         ? new Frame.Failed(call.id(), OVERSIZED, true)
                         : new Frame.Reply(

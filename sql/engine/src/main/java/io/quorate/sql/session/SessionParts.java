@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.env.Trace;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Client;
@@ -297,10 +298,19 @@ final class SessionParts implements AutoCloseable {
 
     /// Carries out a request with the session's memory accounts and cancellation.
     <T> T attend(Supplier<T> request) {
+        return attend(memory.statement().binding(), request);
+    }
+
+    /// As [#attend(Supplier)], and counts the request in a trace.
+    <T> T attendTraced(Trace trace, Supplier<T> request) {
+        return attend(trace.addTo(memory.statement().binding()), request);
+    }
+
+    private <T> T attend(ScopedValue.Carrier bindings, Supplier<T> request) {
         try {
-            return memory.statement()
-                    .call(() -> transactions.locks().attend(() -> cancels.attend(request)));
+            return transactions.locks().attend(() -> cancels.attend(bindings, request));
         } finally {
+            memory.statement().endRequest();
             memory.endStatements();
         }
     }

@@ -480,7 +480,7 @@ public final class SqlSession
     @Override
     public <T> T attend(Supplier<T> request) {
         try {
-            return parts.attend(() -> trace.call(request));
+            return parts.attendTraced(trace, request);
         } finally {
             cursors.chargeUnnamed();
         }

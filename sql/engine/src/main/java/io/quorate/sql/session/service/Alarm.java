@@ -15,9 +15,10 @@ public final class Alarm {
     private final Runnable action;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// Whether `deadlineNanos` holds. Guarded by `lock`, as all below.
-    private boolean isSet;
+    /// Whether `deadlineNanos` holds. Written under `lock`.
+    private volatile boolean isSet;
 
+    /// Guarded by `lock`, as all below.
     private long deadlineNanos;
 
     /// One thread serves many deadlines: to start one for each would cost as much as a read by key.
@@ -36,6 +37,9 @@ public final class Alarm {
 
     /// Runs the action after so much time from now; 0 for never.
     public void set(long nanos) {
+        if (nanos <= 0 && !isSet) {
+            return;
+        }
         lock.lock();
         try {
             isSet = nanos > 0;

@@ -15,9 +15,10 @@ public final class Cancels {
     private final Alarm timeout;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// Serves one request after the other until it is used. Guarded by `lock`, as all below.
-    private Cancellation cancellation = new Cancellation();
+    /// Serves one request after the other until it is used. Replaced and cancelled under `lock`.
+    private volatile Cancellation cancellation = new Cancellation();
 
+    /// Guarded by `lock`.
     private boolean isAbandoned;
 
     public Cancels(Env env) {
@@ -26,15 +27,21 @@ public final class Cancels {
     }
 
     /// Carries out a request, which cancels that came before it do not concern.
-    public <T> T attend(Supplier<T> request) {
+    ///
+    /// @param bindings the other scoped values of the request
+    public <T> T attend(ScopedValue.Carrier bindings, Supplier<T> request) {
         try {
-            return Demotion.watch(() -> fresh().call(env, request));
+            return Demotion.watch(() -> fresh().callWith(env, bindings, request));
         } finally {
             limit(0);
         }
     }
 
     private Cancellation fresh() {
+        Cancellation last = cancellation;
+        if (!last.isCancelled()) {
+            return last;
+        }
         lock.lock();
         try {
             if (cancellation.isCancelled() && !isAbandoned) {
