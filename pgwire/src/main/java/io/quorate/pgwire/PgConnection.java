@@ -36,6 +36,8 @@ final class PgConnection implements Client {
     private static final Set<String> NOT_SETTINGS =
             Set.of("user", "database", "options", "replication");
 
+    private static final int REQUESTS_PER_CALL = 32;
+
     private final Env env;
     private final SqlEngine engine;
     private final CancelKeys cancelKeys;
@@ -315,17 +317,30 @@ final class PgConnection implements Client {
         try {
             boolean open = true;
             while (open) {
-                FrontendMessage message = conversation.awaitMessage();
-                QuorateException reason = termination;
-                if (reason != null) {
-                    throw reason;
-                }
-                open = session.attend(() -> takeRun(conversation, message));
+                open = serveSome(session, conversation);
             }
         } catch (QuorateException fatal) {
             reply.error("FATAL", engine.diagnose(fatal));
             io.send(reply.buffer());
         }
+    }
+
+    /// Serves up to [#REQUESTS_PER_CALL] requests. Returns false when the connection is over.
+    ///
+    /// The JVM compiles a method that returns much sooner than an endless loop. While the loop's
+    /// frame is interpreted, the thread saves and restores all frames above it on a slow path.
+    private boolean serveSome(Session session, Conversation conversation) {
+        for (int served = 0; served < REQUESTS_PER_CALL; served++) {
+            FrontendMessage message = conversation.awaitMessage();
+            QuorateException reason = termination;
+            if (reason != null) {
+                throw reason;
+            }
+            if (!session.attend(() -> takeRun(conversation, message))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Takes a message and those that came with it, up to the first after which the client may wait for an answer: a

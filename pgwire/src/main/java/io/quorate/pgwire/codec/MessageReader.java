@@ -13,26 +13,23 @@ final class MessageReader {
     }
 
     int readByte() throws MalformedMessage {
-        return bytes(1).get(0);
+        return body.get(advance(1));
     }
 
     int int16() throws MalformedMessage {
-        ByteSlice two = bytes(2);
-        return (two.get(0) << 8) | (two.get(1) & 0xff);
+        int at = advance(2);
+        return (body.get(at) << 8) | (body.get(at + 1) & 0xff);
     }
 
     int int32() throws MalformedMessage {
-        ByteSlice four = bytes(4);
-        return (four.get(0) << 24)
-                | ((four.get(1) & 0xff) << 16)
-                | ((four.get(2) & 0xff) << 8)
-                | (four.get(3) & 0xff);
+        return (int16() << 16) | (int16() & 0xffff);
     }
 
     String string() throws MalformedMessage {
         for (int end = position; end < body.length(); end++) {
             if (body.get(end) == 0) {
-                String text = FrontendDecoder.utf8(body.slice(position, end));
+                String text =
+                        end == position ? "" : FrontendDecoder.utf8(body.slice(position, end));
                 position = end + 1;
                 return text;
             }
@@ -41,11 +38,17 @@ final class MessageReader {
     }
 
     ByteSlice bytes(int count) throws MalformedMessage {
+        int start = advance(count);
+        return body.slice(start, position);
+    }
+
+    /// Consumes this many bytes, and returns the position of the first.
+    private int advance(int count) throws MalformedMessage {
         if (count < 0 || count > body.length() - position) {
             throw new MalformedMessage("insufficient data left in message", "08P01");
         }
         position += count;
-        return body.slice(position - count, position);
+        return position - count;
     }
 
     /// A length and so many bytes; null for length -1.
