@@ -12,6 +12,7 @@ import io.quorate.sql.type.hstore.Hstore;
 import io.quorate.sql.type.network.Inet;
 import io.quorate.sql.type.numeric.Numeric;
 import java.util.List;
+import java.util.Spliterator;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ public final class HeapSize {
     private static final int BOX = 16;
     private static final int SMALL_OBJECT = 24;
     private static final int SAMPLED_CHARACTERS = 256;
+
+    /// A shorter text is scanned in less time than [#isCompact] takes.
+    private static final int SCANNED_CHARACTERS = 48;
 
     private HeapSize() {}
 
@@ -76,8 +80,16 @@ public final class HeapSize {
     /// One byte per character, or two where one of them is not Latin. A long text is sampled.
     private static long ofText(String text) {
         int length = text.length();
-        boolean isLatin = length < SAMPLED_CHARACTERS ? isLatin(text) : isSampleLatin(text);
+        boolean isLatin =
+                (length >= SCANNED_CHARACTERS && isCompact(text))
+                        || (length < SAMPLED_CHARACTERS ? isLatin(text) : isSampleLatin(text));
         return aligned(ARRAY + (isLatin ? length : 2L * length));
+    }
+
+    /// Whether the JVM stores the text with one byte per character. Only then does it know the
+    /// number of code points without reading them.
+    private static boolean isCompact(String text) {
+        return text.codePoints().spliterator().hasCharacteristics(Spliterator.SIZED);
     }
 
     /// With a constant stride, the JIT removes this loop as long as it has seen only Latin strings.

@@ -34,6 +34,7 @@ class HeapSizeTest {
         judge("short text", i -> new Object[] {i + 1000L, "name " + i, "Ort " + i});
         judge("long text", i -> new Object[] {i + 1000L, "x".repeat(300) + i});
         judge("text beyond Latin", i -> new Object[] {"Κόσμε " + i, "мир ".repeat(10) + i});
+        judge("long text beyond Latin", i -> new Object[] {"мир ".repeat(20 + i % 60) + i});
         judge("numeric", i -> new Object[] {Numeric.of(new BigDecimal(i + ".25"))});
         judge(
                 "long numeric",
