@@ -58,6 +58,11 @@ public final class Applier {
     private final Queue<Probe> probes = new ConcurrentLinkedQueue<>();
     private boolean stopping;
 
+    /// Whether unhurried entries keep coming, so that they lie until `dueNanos`.
+    private boolean isGathering;
+
+    private long dueNanos;
+
     /// Follows the speed of recent steps, downwards at once.
     private int entriesPerStep = STEP_ENTRIES_MAX;
 
@@ -148,11 +153,13 @@ public final class Applier {
 
     /// Takes the list over.
     void post(List<Work> work) {
-        if (work.stream().allMatch(Work.Unhurried.class::isInstance)) {
-            mailbox.postWithin(UNHURRIED_NANOS, new Event.Posted(work));
-        } else {
-            mailbox.post(new Event.Posted(work));
+        for (Work each : work) {
+            if (!(each instanceof Work.Unhurried)) {
+                mailbox.post(new Event.Posted(work));
+                return;
+            }
         }
+        mailbox.postWithin(UNHURRIED_NANOS, new Event.Posted(work));
     }
 
     BusyTime busy() {
@@ -176,41 +183,53 @@ public final class Applier {
 
     private void run() {
         List<Event> arrived = new ArrayList<>();
-        long dueNanos = env.clock().nanos();
-        boolean isBusy = false;
+        dueNanos = env.clock().nanos();
         try {
-            while (!stopping || !suspended.isEmpty()) {
-                long waitNanos = isBusy ? Math.max(0, dueNanos - env.clock().nanos()) : IDLE_NANOS;
-                arrived.clear();
-                mailbox.drain(env, arrived, TASKS_MAX, waitNanos);
-                beginStep();
-                for (Event event : arrived) {
-                    switch (event) {
-                        case Event.Posted(List<Work> work) -> work.forEach(this::handle);
-                        case Event.Resume(Replica replica) ->
-                                Check.present(
-                                                suspended.remove(replica),
-                                                "a resumed group was suspended")
-                                        .forEach(this::handle);
-                        case Event.Abort _ -> {
-                            return;
-                        }
-                        case Event.Probed _ -> beginStep();
-                        case Event.Stop _ -> stopping = true;
-                    }
-                }
-                long now = env.clock().nanos();
-                if (now - dueNanos >= 0 || stopping) {
-                    isBusy = pending.size() > urgent.size();
-                    dueNanos = isBusy ? now + UNHURRIED_NANOS : now;
-                    urgent.addAll(pending.keySet());
-                }
-                applyPending(urgent);
-                urgent.clear();
-                busy.rest(env.clock().nanos());
+            boolean isSound = true;
+            while (isSound && (!stopping || !suspended.isEmpty())) {
+                isSound = runRound(arrived);
             }
         } catch (RuntimeException | Error e) {
             env.halt(FAILURE, e);
+        }
+    }
+
+    /// Waits for events, and applies the entries that are due. Returns false if a worker has failed.
+    private boolean runRound(List<Event> arrived) {
+        long waitNanos = isGathering ? Math.max(0, dueNanos - env.clock().nanos()) : IDLE_NANOS;
+        arrived.clear();
+        mailbox.drain(env, arrived, TASKS_MAX, waitNanos);
+        beginStep();
+        for (Event event : arrived) {
+            switch (event) {
+                case Event.Posted(List<Work> work) -> handleAll(work);
+                case Event.Resume(Replica replica) ->
+                        handleAll(
+                                Check.present(
+                                        suspended.remove(replica),
+                                        "a resumed group was suspended"));
+                case Event.Abort _ -> {
+                    return false;
+                }
+                case Event.Probed _ -> beginStep();
+                case Event.Stop _ -> stopping = true;
+            }
+        }
+        long now = env.clock().nanos();
+        if (now - dueNanos >= 0 || stopping) {
+            isGathering = pending.size() > urgent.size();
+            dueNanos = isGathering ? now + UNHURRIED_NANOS : now;
+            urgent.addAll(pending.keySet());
+        }
+        applyPending(urgent);
+        urgent.clear();
+        busy.rest(env.clock().nanos());
+        return true;
+    }
+
+    private void handleAll(List<Work> work) {
+        for (Work each : work) {
+            handle(each);
         }
     }
 

@@ -262,7 +262,9 @@ public final class LogWriter {
     private void writeSome() {
         List<WriteTask> tasks = takeTasks();
         LogBatch batch = new LogBatch();
-        tasks.forEach(task -> batch.addAll(task.batch()));
+        for (WriteTask task : tasks) {
+            batch.addAll(task.batch());
+        }
         long beganNanos = env.clock().nanos();
         stalled = !batch.isEmpty() && !log.write(batch);
         if (stalled) {
@@ -273,7 +275,9 @@ public final class LogWriter {
                 noteSync(tasks, lastSyncNanos - beganNanos);
             }
             Mail promises = new Mail();
-            tasks.forEach(task -> promises.addAll(task.promises()));
+            for (WriteTask task : tasks) {
+                promises.addAll(task.promises());
+            }
             promises.send(env.network());
             for (WriteTask task : tasks) {
                 task.loop().written(task);
@@ -324,7 +328,9 @@ public final class LogWriter {
                 smallBytes += isBulk ? 0 : bytes;
             }
         }
-        skipped.reversed().forEach(waiting::addFirst);
+        while (!skipped.isEmpty()) {
+            waiting.addFirst(skipped.removeLast());
+        }
         if (bulkBytes > 0) {
             bulkGraceEndNanos = env.clock().nanos() + BULK_GRACE_NANOS;
         }

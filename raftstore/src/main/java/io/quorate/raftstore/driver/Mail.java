@@ -86,12 +86,20 @@ final class Mail {
     }
 
     void send(Network network) {
+        if (bags.isEmpty()) {
+            return;
+        }
+        Priority own = Priority.current();
         bags.sort(URGENT_FIRST);
         for (Bag bag : bags) {
             bag.close();
             NodeId node = new NodeId(Math.toIntExact(bag.receiver));
             for (RaftBatch batch : new RaftBatch(bag.groups).split(BATCH_BYTES_MAX)) {
-                bag.priority.run(() -> network.send(node, RaftBatch.TOPIC, batch));
+                if (bag.priority == own) {
+                    network.send(node, RaftBatch.TOPIC, batch);
+                } else {
+                    bag.priority.run(() -> network.send(node, RaftBatch.TOPIC, batch));
+                }
             }
         }
         bags.clear();

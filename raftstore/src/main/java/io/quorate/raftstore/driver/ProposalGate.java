@@ -99,6 +99,9 @@ final class ProposalGate {
         lock.lock();
         try {
             isClosed = false;
+            if (waiting.isEmpty()) {
+                return;
+            }
             admitted = List.copyOf(waiting);
             waiting.clear();
             admitted.forEach(shares -> sharesInLoops += shares.size());

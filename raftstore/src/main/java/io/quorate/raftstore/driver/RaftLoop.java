@@ -80,6 +80,7 @@ public final class RaftLoop {
     private int gatedShares;
 
     private long ticks;
+    private long nextTickNanos;
     private boolean stopping;
     private volatile boolean stopped;
 
@@ -164,35 +165,39 @@ public final class RaftLoop {
 
     private void loop() {
         List<LoopEvent> events = new ArrayList<>();
-        long nextTick = env.clock().nanos() + tickNanos;
+        nextTickNanos = env.clock().nanos() + tickNanos;
         while (!stopping) {
-            events.clear();
-            long before = env.clock().nanos();
-            long idleTicks = idleTicks();
-            long waitNanos =
-                    Math.clamp(
-                            nextTick + idleTicks * tickNanos - before, 0, pacer.waitNanos(before));
-            busy.rest(before);
-            mailbox.drain(env, events, EVENTS_MAX, waitNanos);
-            long woken = env.clock().nanos();
-            // Ticks keep their phase, or followers that one event wakes would split their votes.
-            long skipped = Math.clamp(Math.ceilDiv(woken - nextTick, tickNanos), 0, idleTicks);
-            ticks += skipped;
-            nextTick += skipped * tickNanos;
-            busy.beginStep(woken);
-            writer.beginRound();
-            for (LoopEvent event : events) {
-                handle(event);
-            }
-            long now = env.clock().nanos();
-            if (now - nextTick >= 0) {
-                tick();
-                // Ticks missed while the thread did not run are not made up for: a node that was
-                // suspended must not believe that everybody else was silent.
-                nextTick = now + tickNanos;
-            }
-            finishRound(now);
+            runRound(events);
         }
+    }
+
+    private void runRound(List<LoopEvent> events) {
+        events.clear();
+        long before = env.clock().nanos();
+        long idleTicks = idleTicks();
+        long waitNanos =
+                Math.clamp(
+                        nextTickNanos + idleTicks * tickNanos - before, 0, pacer.waitNanos(before));
+        busy.rest(before);
+        mailbox.drain(env, events, EVENTS_MAX, waitNanos);
+        long woken = env.clock().nanos();
+        // Ticks keep their phase, or followers that one event wakes would split their votes.
+        long skipped = Math.clamp(Math.ceilDiv(woken - nextTickNanos, tickNanos), 0, idleTicks);
+        ticks += skipped;
+        nextTickNanos += skipped * tickNanos;
+        busy.beginStep(woken);
+        writer.beginRound();
+        for (LoopEvent event : events) {
+            handle(event);
+        }
+        long now = env.clock().nanos();
+        if (now - nextTickNanos >= 0) {
+            tick();
+            // Ticks missed while the thread did not run are not made up for: a node that was
+            // suspended must not believe that everybody else was silent.
+            nextTickNanos = now + tickNanos;
+        }
+        finishRound(now);
     }
 
     /// How many of the next ticks have nothing to do unless an event arrives.

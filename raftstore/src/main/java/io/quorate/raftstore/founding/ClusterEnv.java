@@ -14,8 +14,22 @@ import java.util.function.IntSupplier;
 
 /// A node's environment in which only nodes of the same founding hear each other.
 ///
+/// It keeps the parts of `outer` that every statement asks for many times.
+///
 /// @param version supplies the active cluster version
-public record ClusterEnv(Env outer, Network network, IntSupplier version) implements Env {
+public record ClusterEnv(
+        Env outer,
+        Network network,
+        IntSupplier version,
+        NodeId node,
+        Clock clock,
+        Tasks tasks,
+        Metrics metrics)
+        implements Env {
+    public ClusterEnv(Env outer, Network network, IntSupplier version) {
+        this(outer, network, version, outer.node(), outer.clock(), outer.tasks(), outer.metrics());
+    }
+
     public static Env of(Env outer, Charter charter, IntSupplier version) {
         return new ClusterEnv(outer, new ClusterNetwork(outer, charter.id()), version);
     }
@@ -36,16 +50,6 @@ public record ClusterEnv(Env outer, Network network, IntSupplier version) implem
     }
 
     @Override
-    public NodeId node() {
-        return outer.node();
-    }
-
-    @Override
-    public Clock clock() {
-        return outer.clock();
-    }
-
-    @Override
     public RandomSource random() {
         return outer.random();
     }
@@ -53,16 +57,6 @@ public record ClusterEnv(Env outer, Network network, IntSupplier version) implem
     @Override
     public Disk disk() {
         return outer.disk();
-    }
-
-    @Override
-    public Tasks tasks() {
-        return outer.tasks();
-    }
-
-    @Override
-    public Metrics metrics() {
-        return outer.metrics();
     }
 
     @Override

@@ -129,19 +129,22 @@ final class ClusterNetwork implements Network {
     /// A service's name fixes its types.
     @SuppressWarnings("unchecked")
     private <Q, R> Service<Q, R> own(Service<Q, R> service) {
-        return (Service<Q, R>)
-                services.computeIfAbsent(
-                        service.name(),
-                        name ->
-                                new Service<>(
-                                        name + suffix, service.requests(), service.replies()));
+        Service<?, ?> own = services.get(service.name());
+        if (own == null) {
+            own = new Service<>(service.name() + suffix, service.requests(), service.replies());
+            services.put(service.name(), own);
+        }
+        return (Service<Q, R>) own;
     }
 
     /// So does a topic's.
     @SuppressWarnings("unchecked")
     private <M> Topic<M> own(Topic<M> topic) {
-        return (Topic<M>)
-                topics.computeIfAbsent(
-                        topic.name(), name -> new Topic<>(name + suffix, topic.messages()));
+        Topic<?> own = topics.get(topic.name());
+        if (own == null) {
+            own = new Topic<>(topic.name() + suffix, topic.messages());
+            topics.put(topic.name(), own);
+        }
+        return (Topic<M>) own;
     }
 }

@@ -13,6 +13,8 @@ public final class EntriesItem implements LogBatch.GroupItem {
     private final List<Entry> entries;
     private final int[] offsets;
     private final int[] checksums;
+    private final long firstIndex;
+    private final long lastIndex;
     private final long bytes;
     private long sequence;
     private int recordOffset;
@@ -26,6 +28,8 @@ public final class EntriesItem implements LogBatch.GroupItem {
         this.copy = copy;
         this.group = group;
         this.entries = entries;
+        this.firstIndex = entries.getFirst().index();
+        this.lastIndex = entries.getLast().index();
         this.offsets = new int[entries.size()];
         this.checksums = new int[entries.size()];
         long sum = 0;
@@ -58,11 +62,11 @@ public final class EntriesItem implements LogBatch.GroupItem {
     }
 
     public long firstIndex() {
-        return entries.getFirst().index();
+        return firstIndex;
     }
 
     long lastIndex() {
-        return entries.getLast().index();
+        return lastIndex;
     }
 
     /// The length of all data together.

@@ -5,6 +5,8 @@ import io.quorate.raftstore.log.LogBatch.Run;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// Whom the last records concerned. Said again in the next one, it tells whose a record was that cannot
 /// be read any more, for any hole of [#HOLE_BYTES]: a page of the disk. Records that concern the same groups
@@ -42,26 +44,15 @@ final class RecentRecords {
         }
     }
 
+    /// Returns the groups of the items in order, each once.
     private static List<GroupId> groupsOf(List<LogBatch.Item> items) {
-        if (items.isEmpty()) {
-            return List.of();
-        }
-        List<GroupId> concerned = new ArrayList<>(items.size());
+        SortedSet<GroupId> concerned = new TreeSet<>();
         for (LogBatch.Item item : items) {
             if (item instanceof LogBatch.GroupItem of) {
                 concerned.add(of.group());
             }
         }
-        concerned.sort(null);
-        GroupId last = null;
-        int count = 0;
-        for (GroupId group : concerned) {
-            if (!group.equals(last)) {
-                concerned.set(count++, group);
-                last = group;
-            }
-        }
-        return List.copyOf(concerned.subList(0, count));
+        return concerned.size() == 1 ? List.of(concerned.first()) : List.copyOf(concerned);
     }
 
     /// How long the item may become that says this.

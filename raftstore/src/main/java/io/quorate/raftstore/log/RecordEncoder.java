@@ -55,7 +55,9 @@ final class RecordEncoder {
         if (before != null) {
             put(before);
         }
-        batch.items().forEach(this::put);
+        for (LogBatch.Item item : batch.items()) {
+            put(item);
+        }
         reserve(LogFormat.RECORD_TRAILER_BYTES);
         return buffer.position() + LogFormat.RECORD_TRAILER_BYTES;
     }
@@ -118,7 +120,7 @@ final class RecordEncoder {
             buffer.put((byte) entry.kind().ordinal());
             putVarLong(data.length());
             int offset = buffer.position();
-            buffer.put(data.asByteBuffer());
+            data.copyTo(buffer);
             item.locate(place, offset, LogFormat.checksum(buffer, offset, data.length()));
         }
     }
@@ -154,7 +156,9 @@ final class RecordEncoder {
             reserve((2 + run.groups().size()) * VAR_LONG_BYTES_MAX);
             putVarLong(run.records());
             putVarLong(run.groups().size());
-            run.groups().forEach(group -> putVarLong(group.value()));
+            for (GroupId group : run.groups()) {
+                putVarLong(group.value());
+            }
         }
     }
 
