@@ -18,9 +18,15 @@ final class Containers {
     record ListOf<T>(Codec<T> element) implements Codec<List<T>> {
         @Override
         public void write(List<T> values, ByteWriter out) {
-            out.putVarInt(values.size());
-            for (T value : values) {
-                element.write(value, out);
+            int count = values.size();
+            out.putVarInt(count);
+            // Most lists in messages have no element or one, and an iterator costs more than that.
+            if (count == 1) {
+                element.write(values.get(0), out);
+            } else if (count > 1) {
+                for (T value : values) {
+                    element.write(value, out);
+                }
             }
         }
 

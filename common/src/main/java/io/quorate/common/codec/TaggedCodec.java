@@ -21,8 +21,9 @@ public final class TaggedCodec<T> implements Codec<T> {
             return new Case<>(tag, type, null, Codecs.of(type));
         }
 
+        @SuppressWarnings("unchecked") // The caller has compared the value's class with `type`.
         boolean tryWrite(Object value, ByteWriter out) {
-            C typed = type.cast(value);
+            C typed = (C) value;
             if (condition != null && !condition.test(typed)) {
                 return false;
             }
@@ -86,13 +87,14 @@ public final class TaggedCodec<T> implements Codec<T> {
     }
 
     @Override
+    @SuppressWarnings("unchecked") // Every case is a subtype.
     public T read(ByteReader in) {
         int tag = in.getByte();
         Case<?> found = index().byTag[tag];
         if (found == null) {
             throw new CorruptBytes("no " + type.getSimpleName() + " has tag " + tag);
         }
-        return type.cast(found.codec.read(in));
+        return (T) found.codec.read(in);
     }
 
     private Index index() {

@@ -50,6 +50,11 @@ sealed interface Frame {
         Call(long id, String service, ByteSlice request) {
             this(id, service, TraceLevel.ROUND_TRIPS, request);
         }
+
+        @Override
+        public ByteSlice body() {
+            return request;
+        }
     }
 
     /// @param roundTrips that the handler waited for
@@ -57,6 +62,11 @@ sealed interface Frame {
     record Reply(long id, long roundTrips, ByteSlice trace, ByteSlice reply) implements Frame {
         Reply(long id, long roundTrips, ByteSlice reply) {
             this(id, roundTrips, ByteSlice.EMPTY, reply);
+        }
+
+        @Override
+        public ByteSlice body() {
+            return reply;
         }
     }
 
@@ -73,6 +83,11 @@ sealed interface Frame {
             out.putVarLong(callId);
             return new Message(GIVEN_UP, out.intoSlice());
         }
+
+        @Override
+        public ByteSlice body() {
+            return message;
+        }
     }
 
     /// The heartbeat of the side that opened a connection.
@@ -82,12 +97,7 @@ sealed interface Frame {
 
     /// The bytes that follow those of [#head].
     default ByteSlice body() {
-        return switch (this) {
-            case Call call -> call.request();
-            case Reply reply -> reply.reply();
-            case Message message -> message.message();
-            case Hello _, Refused _, Failed _ -> ByteSlice.EMPTY;
-        };
+        return ByteSlice.EMPTY;
     }
 
     /// The frame's beginning, with the length of all of it.

@@ -54,6 +54,10 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
     /// Returns whether the length is complete.
     private boolean readLength(ByteBuf buffer) {
+        if (lengthBytesRead == 0 && buffer.isReadable(Integer.BYTES)) {
+            length = buffer.readInt();
+            lengthBytesRead = Integer.BYTES;
+        }
         for (; lengthBytesRead < Integer.BYTES; lengthBytesRead++) {
             if (!buffer.isReadable()) {
                 return false;

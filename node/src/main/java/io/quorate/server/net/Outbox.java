@@ -40,6 +40,7 @@ final class Outbox {
     private final Channel channel;
     private final Deque<Encoded> frames = new ConcurrentLinkedDeque<>();
     private final AtomicLong bytes = new AtomicLong();
+    private final Runnable flushTask = this::flush;
 
     /// Whether a thread, or a task of the event loop, has the sole right to take frames and write them.
     private final AtomicBoolean isOwned = new AtomicBoolean();
@@ -107,7 +108,7 @@ final class Outbox {
     /// Passes ownership to the event loop.
     private void schedule() {
         try {
-            channel.eventLoop().execute(this::flush);
+            channel.eventLoop().execute(flushTask);
         } catch (RejectedExecutionException closed) {
             // The connection has ended with its loop, and its callers are told that.
             frames.clear();
@@ -123,7 +124,8 @@ final class Outbox {
         Encoded frame = frames.peekFirst();
         while (frame != null && frame.length() <= buffer.remaining()) {
             frames.removeFirst();
-            buffer.put(frame.head().asByteBuffer()).put(frame.body().asByteBuffer());
+            frame.head().copyTo(buffer);
+            frame.body().copyTo(buffer);
             frame = frames.peekFirst();
         }
         if (!buffer.flip().hasRemaining()) {

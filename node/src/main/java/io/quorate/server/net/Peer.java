@@ -117,15 +117,16 @@ final class Peer {
         Connection own = connected.connection();
         return own == null
                 ? new CallResult.NotSent<>("no connection to " + id + ": " + connected.why())
-                : sharedOr(own).call(env, service, request, timeoutNanos);
+                : sharedOr(own, Priority.current()).call(env, service, request, timeoutNanos);
     }
 
     /// Drops the message while there is no connection.
     void send(Frame message) {
-        Link connected = link(Priority.current()).peek();
+        Priority priority = Priority.current();
+        Link connected = link(priority).peek();
         Connection own = connected == null ? null : connected.connection();
         if (own != null) {
-            sharedOr(own).send(message);
+            sharedOr(own, priority).send(message);
         }
     }
 
@@ -134,9 +135,8 @@ final class Peer {
         unsharedUntilNanos = System.nanoTime() + UNSHARED_NANOS;
     }
 
-    private Connection sharedOr(Connection own) {
-        Connection shared =
-                Priority.current() == Priority.FOREGROUND ? host.openedBy(process) : null;
+    private Connection sharedOr(Connection own, Priority priority) {
+        Connection shared = priority == Priority.FOREGROUND ? host.openedBy(process) : null;
         return shared != null && System.nanoTime() - unsharedUntilNanos >= 0 ? shared : own;
     }
 

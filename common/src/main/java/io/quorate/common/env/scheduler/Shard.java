@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +57,7 @@ public final class Shard {
     private final AtomicInteger slots = new AtomicInteger();
 
     private final AtomicBoolean isPolling = new AtomicBoolean();
+    private final BooleanSupplier lacksWork = () -> !hasWork();
     private final ReentrantLock pollerLock = new ReentrantLock();
     private volatile @Nullable Poller poller; // written under pollerLock
     private int pollerUsers; // guarded by pollerLock
@@ -282,7 +284,7 @@ public final class Shard {
                 return shared.poll(() -> false);
             }
             deactivate(self);
-            return shared.poll(() -> !hasWork());
+            return shared.poll(lacksWork);
         } finally {
             self.stepNanos = System.nanoTime();
             activate(self);

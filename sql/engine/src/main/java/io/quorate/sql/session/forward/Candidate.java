@@ -6,8 +6,8 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.session.forward.ForwardRequest.Call;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A statement of a [Batch]. Its tables are those of its plan together with those of its routines,
@@ -55,6 +55,8 @@ record Candidate(Call call, @Nullable CompiledPlan plan, NestedTables nested) {
         if (first.isEmpty() || second.isEmpty()) {
             return first.isEmpty() ? second : first;
         }
-        return Stream.concat(first.stream(), second.stream()).toList();
+        List<T> both = new ArrayList<>(first);
+        both.addAll(second);
+        return both;
     }
 }

@@ -26,6 +26,7 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -174,9 +175,13 @@ final class RequestSender {
 
     private ForwardRequest requestFor(
             Batch batch, Scope scope, Home home, PlanReport.@Nullable Format explain) {
+        List<Call> calls = new ArrayList<>(batch.statements().size());
+        for (Candidate statement : batch.statements()) {
+            calls.add(statement.call());
+        }
         return request(
                 batch,
-                batch.statements().stream().map(Candidate::call).toList(),
+                calls,
                 scope,
                 sequences.state(batch.schema()),
                 explain,

@@ -48,7 +48,9 @@ public final class RowBytes {
 
     public static List<SqlType> typesOf(PhysicalPlan plan) {
         List<SqlType> types = new ArrayList<>(plan.columns().size());
-        plan.columns().forEach(column -> types.add(column.type()));
+        for (OutputColumn column : plan.columns()) {
+            types.add(column.type());
+        }
         return types;
     }
 
@@ -59,7 +61,9 @@ public final class RowBytes {
 
     public static List<Integer> oidsOf(List<SqlType> types) {
         List<Integer> oids = new ArrayList<>(types.size());
-        types.forEach(type -> oids.add(type.oid()));
+        for (SqlType type : types) {
+            oids.add(type.oid());
+        }
         return oids;
     }
 
