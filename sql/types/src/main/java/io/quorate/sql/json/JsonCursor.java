@@ -77,6 +77,52 @@ final class JsonCursor {
         return null;
     }
 
+    /// Compares the values at two positions as [JsonOrder] compares nested ones. If they are equal,
+    /// both cursors end behind them.
+    int compareValues(JsonCursor other) {
+        int tag = nextByte();
+        int otherTag = other.nextByte();
+        if (tag != otherTag) {
+            return Integer.compare(rank(tag), rank(otherTag));
+        }
+        return switch (tag) {
+            case JsonBytes.NULL, JsonBytes.FALSE, JsonBytes.TRUE -> 0;
+            case JsonBytes.NUMBER -> number().compareTo(other.number());
+            case JsonBytes.TEXT -> compareStrings(other);
+            default -> compareParts(tag == JsonBytes.OBJECT, other);
+        };
+    }
+
+    private int compareParts(boolean hasKeys, JsonCursor other) {
+        int size = count();
+        int order = Integer.compare(size, other.count());
+        for (int i = 0; order == 0 && i < size; i++) {
+            order = hasKeys ? compareStrings(other) : 0;
+            order = order != 0 ? order : compareValues(other);
+        }
+        return order;
+    }
+
+    /// The order of UTF-8 bytes is that of code points.
+    private int compareStrings(JsonCursor other) {
+        int length = skipCounted();
+        int otherLength = other.skipCounted();
+        return Arrays.compareUnsigned(
+                bytes, at - length, at, other.bytes, other.at - otherLength, other.at);
+    }
+
+    private static int rank(int tag) {
+        return switch (tag) {
+            case JsonBytes.NULL -> 0;
+            case JsonBytes.TEXT -> 1;
+            case JsonBytes.NUMBER -> 2;
+            case JsonBytes.FALSE -> 3;
+            case JsonBytes.TRUE -> 4;
+            case JsonBytes.ARRAY -> 5;
+            default -> 6;
+        };
+    }
+
     /// Returns the depth of the value.
     private int skipValue(int level) {
         int tag = nextByte();

@@ -31,6 +31,11 @@ public final class JsonOrder {
         if (left instanceof Json.Bool a && right instanceof Json.Bool b) {
             return Boolean.compare(a.value(), b.value());
         }
+        byte[] leftBytes = JsonBytes.undecoded(left);
+        byte[] rightBytes = JsonBytes.undecoded(right);
+        if (leftBytes != null && rightBytes != null) {
+            return new JsonCursor(leftBytes).compareValues(new JsonCursor(rightBytes));
+        }
         if (left instanceof Json.Array a && right instanceof Json.Array b) {
             int order = Integer.compare(a.elements().size(), b.elements().size());
             for (int i = 0; order == 0 && i < a.elements().size(); i++) {

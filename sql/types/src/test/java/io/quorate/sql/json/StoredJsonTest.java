@@ -9,6 +9,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,34 @@ class StoredJsonTest {
             }
             assertThat(JsonSearch.contains(stored(tree), tree)).isTrue();
         }
+    }
+
+    @Test
+    void isOrderedAsItsTreeWithoutDecoding() {
+        List<Json> trees = new ArrayList<>(Stream.generate(() -> document(3)).limit(200).toList());
+        for (String value :
+                List.of(
+                        "1.0",
+                        "1.00",
+                        "-2",
+                        "true",
+                        "false",
+                        "null",
+                        "[]",
+                        "{}",
+                        "\"\uffff\"",
+                        "\"😀\"")) {
+            trees.add(JsonValues.parse("{\"a\": [%s], \"b\": 1}".formatted(value)));
+            trees.add(JsonValues.parse("{\"a\": [%s], \"b\": 2}".formatted(value)));
+        }
+        List<Json> stored = trees.stream().map(StoredJsonTest::stored).toList();
+        for (int i = 0; i < trees.size(); i++) {
+            for (int j = 0; j < trees.size(); j++) {
+                assertThat(Integer.signum(JsonOrder.compare(stored.get(i), stored.get(j))))
+                        .isEqualTo(Integer.signum(JsonOrder.compare(trees.get(i), trees.get(j))));
+            }
+        }
+        assertThat(JsonBytes.undecoded(stored.getLast())).isNotNull();
     }
 
     @Test
