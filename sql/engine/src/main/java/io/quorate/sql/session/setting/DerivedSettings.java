@@ -1,5 +1,6 @@
 package io.quorate.sql.session.setting;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.optimize.option.PlannerRule;
@@ -37,6 +38,18 @@ public final class DerivedSettings {
                     "enable_tidscan",
                     PlannerRule.ROW_KEY_ACCESS);
 
+    /// The other settings that are read.
+    private static final Set<String> INPUTS =
+            Set.of(
+                    "search_path",
+                    "read_consistency",
+                    "distributed_queries",
+                    "timezone",
+                    "datestyle",
+                    "intervalstyle",
+                    "extra_float_digits",
+                    "bytea_output");
+
     private final Settings settings;
     private final BiFunction<Schema, List<String>, ObjectNames> names;
     private final SessionRoles roles;
@@ -59,7 +72,9 @@ public final class DerivedSettings {
     private record Path(Read of, Schema schema, Principal role, List<String> existing) {}
 
     /// The last format, and what it was made of.
-    private record Made(Read of, Schema schema, SessionFormat format) {}
+    ///
+    /// @param version of all settings, since the role decides the search path of its names
+    private record Made(long version, Schema schema, SessionFormat format) {}
 
     public DerivedSettings(
             Settings settings,
@@ -86,19 +101,19 @@ public final class DerivedSettings {
 
     /// @param micros when the transaction began; microseconds since 2000-01-01 UTC
     public SessionFormat format(Schema schema, long micros) {
-        Read now = read();
         Made last = made;
         if (last != null
-                && last.of() == now
+                && last.version() == settings.version()
                 && last.schema() == schema
                 && last.format().transactionMicros() == micros) {
             return last.format();
         }
+        long version = settings.version();
         SessionFormat format =
-                now.plain()
+                read().plain()
                         .withTransactionMicros(micros)
                         .withNames(names.apply(schema, searchPath(schema)));
-        made = new Made(now, schema, format);
+        made = new Made(version, schema, format);
         return format;
     }
 
@@ -112,16 +127,16 @@ public final class DerivedSettings {
 
     private Read read() {
         Read last = read;
-        if (last == null || last.version() != settings.version()) {
-            String path = settings.require("search_path");
+        if (last == null || last.version() != settings.derivedVersion()) {
+            String path = require("search_path");
             // Stale reads must not need other nodes.
             String stages =
-                    settings.require("read_consistency").equals("stale")
+                    require("read_consistency").equals("stale")
                             ? "off"
-                            : settings.require("distributed_queries");
+                            : require("distributed_queries");
             last =
                     new Read(
-                            settings.version(),
+                            settings.derivedVersion(),
                             path,
                             plainFormat(),
                             StageChoice.valueOf(stages.toUpperCase(Locale.ROOT)),
@@ -131,10 +146,20 @@ public final class DerivedSettings {
         return last;
     }
 
+    /// Whether a change of the setting with that lower-case name outdates the values that were read.
+    static boolean dependOn(String key) {
+        return INPUTS.contains(key) || OPERATOR_SWITCHES.containsKey(key);
+    }
+
+    private String require(String key) {
+        Check.that(dependOn(key), "each setting that is read is listed");
+        return settings.require(key);
+    }
+
     private Set<PlannerRule> switchedOff() {
         Set<PlannerRule> rules = EnumSet.noneOf(PlannerRule.class);
         OPERATOR_SWITCHES.forEach((name, rule) -> {
-            if (settings.require(name).equals("off")) {
+            if (require(name).equals("off")) {
                 rules.add(rule);
             }
         });
@@ -142,15 +167,15 @@ public final class DerivedSettings {
     }
 
     private SessionFormat plainFormat() {
-        String zone = settings.require("timezone");
-        String dateStyle = settings.require("datestyle");
+        String zone = require("timezone");
+        String dateStyle = require("datestyle");
         return new SessionFormat(
                 Zones.ofName(zone),
                 DateStyles.style(dateStyle),
                 DateStyles.order(dateStyle),
-                IntervalStyle.valueOf(settings.require("intervalstyle").toUpperCase(Locale.ROOT)),
-                Integer.parseInt(settings.require("extra_float_digits")),
-                settings.require("bytea_output").equals("hex"),
+                IntervalStyle.valueOf(require("intervalstyle").toUpperCase(Locale.ROOT)),
+                Integer.parseInt(require("extra_float_digits")),
+                require("bytea_output").equals("hex"),
                 0,
                 ObjectNames.NONE,
                 positions);

@@ -80,6 +80,7 @@ public final class Settings {
     private final Map<String, String> onCommit = new LinkedHashMap<>();
 
     private long version;
+    private long derivedVersion;
     private boolean hasSetTransactionTimeout;
     private BooleanSupplier isSuperuser = () -> false;
     private BooleanSupplier isStandby = () -> false;
@@ -565,6 +566,11 @@ public final class Settings {
         return version;
     }
 
+    /// Grows with every change of a setting that [DerivedSettings] reads.
+    long derivedVersion() {
+        return derivedVersion;
+    }
+
     private @Nullable SettingDefinition definitionOf(String key) {
         return definitions.getOrDefault(key, SettingCatalog.FIXED.get(key));
     }
@@ -657,6 +663,7 @@ public final class Settings {
         recount();
         if (!value.equals(before)) {
             version++;
+            derivedVersion += DerivedSettings.dependOn(key) ? 1 : 0;
             forStatements = null;
             forDelegate = null;
             reported = null;
