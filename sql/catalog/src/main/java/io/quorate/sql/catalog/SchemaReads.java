@@ -44,7 +44,32 @@ public final class SchemaReads {
         CATALOG
     }
 
-    private record Read(Lookup lookup, @Nullable Object found) {}
+    private static final class Read {
+        final Lookup lookup;
+        final @Nullable Object found;
+
+        /// The last answer that was the same as `found`. Statistics that have drifted are thus
+        /// compared once, and not in each later version of the schema.
+        private volatile @Nullable Object accepted;
+
+        Read(Lookup lookup, @Nullable Object found) {
+            this.lookup = lookup;
+            this.found = found;
+            accepted = found;
+        }
+
+        boolean holdsIn(Schema schema) {
+            Object answer = schema.answer(lookup);
+            if (isSame(accepted, answer, false)) {
+                return true;
+            }
+            boolean holds = isSame(found, answer, true);
+            if (holds) {
+                accepted = answer;
+            }
+            return holds;
+        }
+    }
 
     /// A result and what it was computed from.
     public record Recorded<T>(T result, SchemaReads reads) {}
@@ -70,7 +95,7 @@ public final class SchemaReads {
             return true;
         }
         for (Read read : reads) {
-            if (!isSame(read.found(), schema.answer(read.lookup()))) {
+            if (!read.holdsIn(schema)) {
                 return false;
             }
         }
@@ -85,10 +110,10 @@ public final class SchemaReads {
             return true;
         }
         for (Read read : reads) {
-            Lookup lookup = read.lookup();
+            Lookup lookup = read.lookup;
             if ((lookup == Scope.HEADER || !(lookup instanceof Scope))
                     && !Objects.equals(
-                            definition(lookup, read.found()),
+                            definition(lookup, read.found),
                             definition(lookup, schema.answer(lookup)))) {
                 return false;
             }
@@ -126,9 +151,9 @@ public final class SchemaReads {
                 found -> found instanceof RoutineDescriptor routine && test.test(routine);
         return reads.stream()
                 .anyMatch(read ->
-                        read.found() instanceof List<?> all
+                        read.found instanceof List<?> all
                                 ? all.stream().anyMatch(passes)
-                                : passes.test(read.found()));
+                                : passes.test(read.found));
     }
 
     /// Whether they hold also for a session without the temporary objects of this schema, in which they hold.
@@ -137,15 +162,19 @@ public final class SchemaReads {
         return schema == shared
                 || reads.stream()
                         .allMatch(read ->
-                                read.lookup() == Scope.HEADER
+                                read.lookup == Scope.HEADER
                                         || isSame(
-                                                schema.answer(read.lookup()),
-                                                shared.answer(read.lookup())));
+                                                schema.answer(read.lookup),
+                                                shared.answer(read.lookup),
+                                                true));
     }
 
+    /// @param allowsDrift whether small changes of statistics do not count
     @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
-    private static boolean isSame(@Nullable Object one, @Nullable Object other) {
-        if (one != other
+    private static boolean isSame(
+            @Nullable Object one, @Nullable Object other, boolean allowsDrift) {
+        if (allowsDrift
+                && one != other
                 && one instanceof TableDescriptor before
                 && other instanceof TableDescriptor after) {
             return hasOnlyDrifted(before, after);
@@ -154,7 +183,7 @@ public final class SchemaReads {
             return one == other || (one instanceof String && Objects.equals(one, other));
         }
         for (int i = 0; i < some.size() && i < others.size(); i++) {
-            if (!isSame(some.get(i), others.get(i))) {
+            if (!isSame(some.get(i), others.get(i), allowsDrift)) {
                 return false;
             }
         }
