@@ -261,8 +261,6 @@ public enum AvailableExtension {
                     .flatMap(each -> each.functions.stream().map(name -> Map.entry(name, each)))
                     .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
-    private static final List<String> FUNCTION_NAMES = List.copyOf(BY_FUNCTION.keySet());
-
     private final String sqlName;
     private final String version;
     private final String comment;
@@ -401,7 +399,20 @@ public enum AvailableExtension {
 
     /// False if the text certainly calls no function of an extension.
     public static boolean mayBeCalledIn(String sql) {
-        return FUNCTION_NAMES.stream().anyMatch(sql::contains);
+        int start = 0;
+        for (int end = 0; end <= sql.length(); end++) {
+            if (end == sql.length() || !isOfFunctionName(sql.charAt(end))) {
+                if (end > start && BY_FUNCTION.containsKey(sql.substring(start, end))) {
+                    return true;
+                }
+                start = end + 1;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isOfFunctionName(char letter) {
+        return letter == '_' || Character.isLetterOrDigit(letter);
     }
 
     /// The name of the schema that an extension is installed in.

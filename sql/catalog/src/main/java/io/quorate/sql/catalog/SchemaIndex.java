@@ -6,6 +6,7 @@ import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.sql.catalog.part.ArrayTypeNames;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -129,6 +130,14 @@ public record SchemaIndex(
     SchemaIndex replace(long oid, @Nullable Object before, @Nullable Object after) {
         List<TablePart> parts =
                 after instanceof TableDescriptor table ? TablePart.of(table) : List.of();
+        if (before instanceof TableDescriptor old
+                && after instanceof TableDescriptor table
+                && table.hasDefinitionOf(old)) {
+            // The keys stay, but each part refers to its table's descriptor.
+            return parts.isEmpty()
+                    ? this
+                    : new SchemaIndex(entries, roles, partitions.with(oid, parts), parsed);
+        }
         Map<String, List<Entry>> known = parsed.getOrDefault(oid, Map.of());
         Entries next = new Entries(oid, known);
         Set<Entry> gone =
@@ -225,9 +234,11 @@ public record SchemaIndex(
             parts.forEach(part -> name(Kind.RELATION, part.schema(), part.name()));
             partsOf(descriptor).forEach(oid -> all.add(new Entry(Kind.PART, oid, "", "", owner)));
             if (descriptor instanceof CatalogObject object) {
-                object.references().stream()
-                        .filter(each -> needsEntry(each, object))
-                        .forEach(each -> add(each.target(), all));
+                for (Reference reference : object.references()) {
+                    if (needsEntry(reference, object)) {
+                        add(reference.target(), all);
+                    }
+                }
             }
             return all;
         }
@@ -297,10 +308,11 @@ public record SchemaIndex(
             table.checks().forEach(check -> name(Kind.CONSTRAINT, table.schema(), check.name()));
             table.notNulls().forEach(each -> name(Kind.CONSTRAINT, table.schema(), each.name()));
             table.foreignKeys().forEach(key -> name(Kind.CONSTRAINT, table.schema(), key.name()));
-            table.triggers().stream()
-                    .filter(trigger -> trigger.constraint() != null)
-                    .forEach(trigger ->
-                            name(Kind.CONSTRAINT_TRIGGER, table.schema(), trigger.name()));
+            for (TriggerDescriptor trigger : table.triggers()) {
+                if (trigger.constraint() != null) {
+                    name(Kind.CONSTRAINT_TRIGGER, table.schema(), trigger.name());
+                }
+            }
         }
 
         private void stem(String schema, String name) {

@@ -548,17 +548,17 @@ public record TableDescriptor(
 
     /// The same version, with [#modifiersChecked] set.
     public TableDescriptor withModifiersChecked() {
-        return sameVersion().set(TableDescriptor::modifiersChecked).to(true).build();
+        return withState(blockedIn, statistics, true, computed);
     }
 
     /// The same version, with another [#computed].
     public TableDescriptor withComputed(ComputedData newComputed) {
-        return sameVersion().set(TableDescriptor::computed).to(newComputed).build();
+        return withState(blockedIn, statistics, modifiersChecked, newComputed);
     }
 
     /// Keeps the version: rows written before a block are valid after it, unless a change commits.
     public TableDescriptor withBlockedIn(long schemaVersion) {
-        return sameVersion().set(TableDescriptor::blockedIn).to(schemaVersion).build();
+        return withState(schemaVersion, statistics, modifiersChecked, computed);
     }
 
     /// Of a column of an index; null if the index is ordered, or ANALYZE has not seen its terms.
@@ -578,7 +578,7 @@ public record TableDescriptor(
 
     /// The same version of the table: nobody who writes to it need care.
     public TableDescriptor withStatistics(@Nullable TableStatistics newStatistics) {
-        return sameVersion().set(TableDescriptor::statistics).to(newStatistics).build();
+        return withState(blockedIn, newStatistics, modifiersChecked, computed);
     }
 
     /// The same version with these hidden columns too, for one statement.
@@ -597,6 +597,52 @@ public record TableDescriptor(
         return Stream.of(VersionColumn.values())
                 .filter(column -> positionOf(column.id()) >= 0)
                 .toList();
+    }
+
+    /// Whether the two are equal apart from write blocks, statistics and the upgrade's records.
+    public boolean hasDefinitionOf(TableDescriptor other) {
+        return version == other.version
+                && other.equals(
+                        withState(
+                                other.blockedIn,
+                                other.statistics,
+                                other.modifiersChecked,
+                                other.computed));
+    }
+
+    /// Replaces the components that are no part of the table's definition.
+    private TableDescriptor withState(
+            long newBlockedIn,
+            @Nullable TableStatistics newStatistics,
+            boolean newModifiersChecked,
+            ComputedData newComputed) {
+        return new TableDescriptor(
+                oid,
+                schema,
+                name,
+                version,
+                compatibleSince,
+                columns,
+                primary,
+                secondary,
+                checks,
+                foreignKeys,
+                triggers,
+                nextColumnId,
+                newBlockedIn,
+                query,
+                partitioning,
+                newStatistics,
+                replicas,
+                inheritance,
+                rowSecurity,
+                placement,
+                disabledForeignKeys,
+                rowsChangedIn,
+                newModifiersChecked,
+                isReference,
+                notNulls,
+                newComputed);
     }
 
     private RecordCopy<TableDescriptor> sameVersion() {

@@ -6,7 +6,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
@@ -88,10 +87,13 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
     }
 
     private static long growth(SchemaObjects before, SchemaObjects after) {
-        return CatalogKind.ALL.stream()
-                        .mapToLong(kind ->
-                                growth(before.of(kind), after.of(kind), CatalogSize::ofObject))
-                        .sum()
+        long bytes = 0;
+        for (Change<Long, CatalogObject> change : after.changesSince(before)) {
+            if (!keepsSize(change)) {
+                bytes += growth(change, CatalogSize::ofObject);
+            }
+        }
+        return bytes
                 + growth(before.rights(), after.rights(), CatalogSize::of)
                 + growth(
                         before.comments(),
@@ -103,10 +105,25 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
             PersistentTreeMap<K, V> before, PersistentTreeMap<K, V> after, ToLongFunction<V> size) {
         long bytes = 0;
         for (Change<K, V> change : after.changesSince(before)) {
-            bytes += change.after() == null ? 0 : size.applyAsLong(change.after());
-            bytes -= change.before() == null ? 0 : size.applyAsLong(change.before());
+            bytes += growth(change, size);
         }
         return bytes;
+    }
+
+    private static <K extends Comparable<K>, V> long growth(
+            Change<K, V> change, ToLongFunction<V> size) {
+        return (change.after() == null ? 0 : size.applyAsLong(change.after()))
+                - (change.before() == null ? 0 : size.applyAsLong(change.before()));
+    }
+
+    /// Whether a table has changed only in its write block or statistics, which are not encoded
+    /// to measure its definition.
+    private static boolean keepsSize(Change<Long, CatalogObject> change) {
+        return change.before() instanceof TableDescriptor old
+                && change.after() instanceof TableDescriptor table
+                && table.modifiersChecked() == old.modifiersChecked()
+                && table.hasDefinitionOf(old)
+                && table.computed().equals(old.computed());
     }
 
     private static long ofObject(CatalogObject object) {

@@ -26,7 +26,11 @@ public final class RecordCopy<R extends Record> {
                                     .toList();
                     Class<?>[] types =
                             accessors.stream().map(Method::getReturnType).toArray(Class<?>[]::new);
-                    return new Layout(accessors, reflect(() -> type.getDeclaredConstructor(types)));
+                    Constructor<?> constructor = reflect(() -> type.getDeclaredConstructor(types));
+                    // Otherwise each call walks the stack to check its caller's access.
+                    accessors.forEach(accessor -> accessor.setAccessible(true));
+                    constructor.setAccessible(true);
+                    return new Layout(accessors, constructor);
                 }
             };
 

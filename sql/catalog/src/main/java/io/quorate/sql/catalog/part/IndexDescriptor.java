@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -176,7 +175,13 @@ public record IndexDescriptor(
 
     /// See [ColumnOrder#collation].
     public List<Collation> collations() {
-        return orders.stream().map(ColumnOrder::collation).filter(Objects::nonNull).toList();
+        List<Collation> collations = new ArrayList<>(0);
+        for (ColumnOrder order : orders) {
+            if (order.collation() != null) {
+                collations.add(order.collation());
+            }
+        }
+        return List.copyOf(collations);
     }
 
     public boolean hasUnicodeClasses() {

@@ -41,7 +41,11 @@ public record RowSecurity(boolean isEnabled, boolean isForced, List<PolicyDescri
 
     /// In the order in which they were created, which is that of messages.
     public List<PolicyDescriptor> policiesByOid() {
-        return policies.stream().sorted(Comparator.comparingLong(PolicyDescriptor::oid)).toList();
+        return policies.size() < 2
+                ? policies
+                : policies.stream()
+                        .sorted(Comparator.comparingLong(PolicyDescriptor::oid))
+                        .toList();
     }
 
     public RowSecurity renumbered(IdMap ids) {

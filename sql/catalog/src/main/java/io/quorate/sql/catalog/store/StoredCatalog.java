@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.DatabaseCodec;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.codec.ObjectFormat;
@@ -70,10 +71,21 @@ final class StoredCatalog {
                 CatalogObject read = value == null ? null : format.reader().apply(value);
                 return read == null
                         ? objects.with(format.kind(), row.oid(key), null)
-                        : objects.with(shared(read, others.descriptor(read.oid())));
+                        : objects.with(sharedObject(read, others.descriptor(read.oid())));
             }
         }
         throw new CorruptBytes("the catalog has a key of an unknown kind: " + key);
+    }
+
+    /// Compares a table's version and block first, since its statistics may be large.
+    private static CatalogObject sharedObject(
+            CatalogObject read, @Nullable CatalogObject existing) {
+        return read instanceof TableDescriptor table
+                        && existing instanceof TableDescriptor old
+                        && (table.version() != old.version()
+                                || table.blockedIn() != old.blockedIn())
+                ? read
+                : shared(read, existing);
     }
 
     private static <T> T shared(T read, @Nullable T existing) {

@@ -689,8 +689,10 @@ final class NodeClaims {
     private void lockAll() {
         lock.lockAll();
         lock.forEach(stripe -> {
-            stripe.claims.forEach(this::insert);
-            stripe.claims.clear();
+            if (!stripe.claims.isEmpty()) {
+                stripe.claims.forEach(this::insert);
+                stripe.claims.clear();
+            }
         });
     }
 

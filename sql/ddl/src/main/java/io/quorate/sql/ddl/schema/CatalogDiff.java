@@ -27,7 +27,6 @@ import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
-import io.quorate.sql.catalog.upgrade.ComputedData;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -119,16 +118,9 @@ final class CatalogDiff {
     }
 
     static boolean isEquivalent(Object one, Object other) {
-        return isIdentical(one, other) || definition(one).equals(definition(other));
-    }
-
-    private static Object definition(Object descriptor) {
-        return descriptor instanceof TableDescriptor table
-                ? table.withStatistics(null)
-                        .withBlockedIn(0)
-                        .withModifiersChecked()
-                        .withComputed(ComputedData.UNKNOWN)
-                : descriptor;
+        return one instanceof TableDescriptor table && other instanceof TableDescriptor otherTable
+                ? table.hasDefinitionOf(otherTable)
+                : one.equals(other);
     }
 
     private Footprint compute() {
