@@ -11,19 +11,22 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.LeaseHolders;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster's metadata as one node sees it.
-final class MetaClient implements ClusterMeta, ClusterClock {
+final class MetaClient implements ClusterMeta, ClusterClock, LeaseHolders {
     private final NodeId node;
     private final NodeDirectory directory;
     private final ClusterNodes membership;
     private final OracleChannel channel;
     private final LockAuthority lockAuthority;
     private final PeerClocks clocks;
+    private final OracleLeader leader;
 
     MetaClient(
             Env env,
@@ -31,7 +34,9 @@ final class MetaClient implements ClusterMeta, ClusterClock {
             ClusterNodes membership,
             OracleChannel channel,
             LockAuthority lockAuthority,
-            PeerClocks clocks) {
+            PeerClocks clocks,
+            OracleLeader leader) {
+        this.leader = leader;
         this.clocks = clocks;
         this.node = env.node();
         this.directory = directory;
@@ -91,6 +96,11 @@ final class MetaClient implements ClusterMeta, ClusterClock {
             return leases.isEmpty();
         }
         throw unexpected(reply);
+    }
+
+    @Override
+    public @Nullable List<NodeId> possibleLeaseHolders() {
+        return leader.possibleLeaseHolders();
     }
 
     @Override

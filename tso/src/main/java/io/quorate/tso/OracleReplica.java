@@ -68,6 +68,11 @@ final class OracleReplica {
         return life.machine.map();
     }
 
+    /// The nodes that have a schema lease, as of the entries applied here.
+    List<NodeId> leaseHolders() {
+        return life.machine.leaseHolders();
+    }
+
     GroupStatus status() {
         return life.group.status();
     }

@@ -76,7 +76,8 @@ public final class TsoNode {
                         registry,
                         channel,
                         new LockLeases(replica, leader, this::leader),
-                        clocks);
+                        clocks,
+                        leader);
     }
 
     /// Who may lead the oracle: the live nodes that say that they vote in its group, or else anybody.

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Disk;
+import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.CommittedEntry;
 import io.quorate.raftstore.api.Membership;
@@ -49,6 +50,7 @@ public final class MetaStateMachine implements StateMachine {
     private volatile long durableIndex;
     private volatile ClockHistory clockHistory = ClockHistory.EMPTY;
     private volatile ClusterMap map = ClusterMap.EMPTY;
+    private volatile List<NodeId> leaseHolders = List.of();
 
     /// When it was last saved, or could not be.
     private long triedIndex;
@@ -105,6 +107,11 @@ public final class MetaStateMachine implements StateMachine {
     /// For any thread.
     public ClusterMap map() {
         return map;
+    }
+
+    /// The nodes that have a schema lease, even one that has ended. For any thread.
+    public List<NodeId> leaseHolders() {
+        return leaseHolders;
     }
 
     @Override
@@ -171,6 +178,7 @@ public final class MetaStateMachine implements StateMachine {
 
     private void publish() {
         clockHistory = state.clockHistory();
+        leaseHolders = state.leaseHolders();
         map = state.map();
         maps.accept(map);
         claims.accept(state.claims());

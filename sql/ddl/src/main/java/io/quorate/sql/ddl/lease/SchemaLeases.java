@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -59,8 +60,11 @@ public final class SchemaLeases {
 
     private volatile @Nullable Catalog current;
 
-    /// No node has, nor ever gets again, a lease on a version below this one.
-    private volatile long everyoneAt;
+    /// No node uses, or ever uses again, a version below this one.
+    private final AtomicLong everyoneAt = new AtomicLong();
+
+    /// The oracle is known to list no lease of this node below this version.
+    private final AtomicLong transferredTo = new AtomicLong();
 
     private volatile Renewal newest = new Renewal(-1, Timestamp.ZERO, 0);
 
@@ -100,8 +104,8 @@ public final class SchemaLeases {
         update(() -> true);
     }
 
-    /// As [#transferOld], but a transfer to `version` itself is left to the caller, who makes it for many nodes at once. True if
-    /// this node has given up its leases below `version`.
+    /// As [#transferOld], but a transfer to `version` itself is left to the caller or to
+    /// [#transferGivenUp]. True if this node has given up its leases below `version`.
     public boolean giveUpBelow(long version) {
         long release;
         boolean isGivenUp;
@@ -116,6 +120,20 @@ public final class SchemaLeases {
             transferTo(release);
         }
         return isGivenUp;
+    }
+
+    /// Tells the oracle of the leases that this node has given up since its last transfer.
+    public void transferGivenUp() {
+        long version;
+        lock.lockAll();
+        try {
+            version = droppedBelow;
+        } finally {
+            lock.unlockAll();
+        }
+        if (version > transferredTo.get()) {
+            transferTo(version);
+        }
     }
 
     /// If commits in flight keep a lease below `version`, waits until the last of them drops it.
@@ -137,19 +155,25 @@ public final class SchemaLeases {
     public void transfer(List<NodeId> nodes, long version) {
         transferTo(
                 version,
-                () ->
-                        nodes.equals(List.of(env.node()))
-                                ? meta.transferSchemaLeases(version)
-                                : meta.transferSchemaLeases(nodes, version));
+                () -> {
+                    boolean isEveryone =
+                            nodes.equals(List.of(env.node()))
+                                    ? meta.transferSchemaLeases(version)
+                                    : meta.transferSchemaLeases(nodes, version);
+                    if (nodes.contains(env.node())) {
+                        transferredTo.accumulateAndGet(version, Math::max);
+                    }
+                    return isEveryone;
+                });
     }
 
-    /// Whether it is known that no node has, nor ever gets again, a lease below the version.
+    /// Whether it is known that no node uses, or ever uses again, an older version.
     public boolean isEveryoneAt(long version) {
-        return version <= everyoneAt;
+        return version <= everyoneAt.get();
     }
 
     public void noteEveryoneAt(long version) {
-        everyoneAt = version;
+        everyoneAt.accumulateAndGet(version, Math::max);
     }
 
     /// False if the version is too old to be leased.
@@ -247,9 +271,9 @@ public final class SchemaLeases {
     private void moveCommits() {
         Catalog now = current;
         if (now != null) {
-            leases.headMap(now.version()).values().stream()
-                    .reduce(Timestamp::max)
-                    .ifPresent(older -> leases.merge(now.version(), older, Timestamp::max));
+            for (Timestamp older : List.copyOf(leases.headMap(now.version()).values())) {
+                leases.merge(now.version(), older, Timestamp::max);
+            }
         }
         Timestamp until = now == null ? null : leases.get(now.version());
         if (now != null && until != null) {

@@ -287,11 +287,12 @@ public final class IndexChanges {
         SchemaTransaction changes = session.changes();
         changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = current(changes, found);
-        IndexDescriptor index = builder.index(key, 1, table.visibleColumns());
+        long oid = meta.allocateIds(2);
+        IndexDescriptor index = builder.index(oid, key, 1, table.visibleColumns());
         if (index.deferral().isDeferrable()) {
             refuseDuplicates(table, index, session);
         }
-        add(changes, table, index.withStorage(meta.allocateIds(1), 1), session);
+        add(changes, table, index.withStorage(oid + 1, 1), session);
     }
 
     /// An index that takes duplicates does not find any.

@@ -634,6 +634,10 @@ public final class TableBuilder {
 
     /// The index behind a key constraint over these columns.
     IndexDescriptor index(Key key, int keyId, List<ColumnDescriptor> of) {
+        return index(newIds.getAsLong(), key, keyId, of);
+    }
+
+    IndexDescriptor index(long indexOid, Key key, int keyId, List<ColumnDescriptor> of) {
         List<Integer> ids = new ArrayList<>();
         for (String name : key.columns()) {
             ids.add(idOf(name, of, key.position()));
@@ -655,7 +659,7 @@ public final class TableBuilder {
         } else {
             name = chosenName(key.columns(), key.included(), "key");
         }
-        return new IndexDescriptor(newIds.getAsLong(), keyId, name, true, key.primary(), ids, name)
+        return new IndexDescriptor(indexOid, keyId, name, true, key.primary(), ids, name)
                 .withOrders(
                         key.columns().stream()
                                 .map(each ->

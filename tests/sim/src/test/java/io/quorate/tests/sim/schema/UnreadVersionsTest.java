@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.store.CatalogEdits;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.lock.rpc.LockNews;
 import io.quorate.tests.sim.Cluster;
+import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -161,6 +162,55 @@ final class UnreadVersionsTest {
         assertThat(scenario.within(Duration.ofSeconds(10), other.start("CREATE TABLE u ()")))
                 .isEmpty();
         assertThat(scenario.connect(1).query("TABLE u")).isEmpty();
+    }
+
+    /// The node dies with a reservation of the version lock, or after it has given that up.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60})
+    void aDeadNodeDelaysChangesOnlyByItsSchemaLease(int idleMillis) {
+        Scenario.Connection open = start(2);
+        Scenario.Connection other = scenario.connect(3);
+        awaitPoll();
+        open.run("BEGIN; CREATE TABLE lost ()");
+        scenario.world.runFor(Duration.ofMillis(idleMillis));
+        scenario.machine(2).kill();
+
+        assertThat(scenario.within(Duration.ofSeconds(7), other.start("CREATE TABLE u ()")))
+                .isEmpty();
+    }
+
+    @Test
+    void theOracleLearnsOfGivenUpLeasesWithTheNextRenewal() {
+        Scenario.Connection session = start(2);
+        awaitPoll();
+        session.run("ALTER TABLE t ADD a int");
+        Cluster.Node node = scenario.cluster().node(new NodeId(1));
+        ClusterMeta meta = node.tso().meta();
+        long version = scenario.world.call(node.env(), () -> newestVersion(node));
+        awaitPoll();
+
+        assertThat(scenario.world.call(node.env(), () -> meta.renewSchemaLease(version - 1)))
+                .isEqualTo(new ClusterMeta.SchemaLease.Refused(version));
+        assertThat(scenario.world.call(node.env(), () -> meta.raiseMinimumSchemaVersion(version)))
+                .isEmpty();
+    }
+
+    /// The node has answered the last announcements, but has not transferred its lease.
+    @Test
+    void aNodeThatMissesAChangeCannotWriteWithItsOldSchema() {
+        Scenario.Connection session = start(2);
+        Scenario.Connection writer = scenario.connect(3);
+        awaitPoll();
+        session.run("ALTER TABLE t ADD a int");
+        writer.run("BEGIN; INSERT INTO t VALUES (1, NULL)");
+        scenario.machine(3).pause();
+
+        Promise<String> change = session.start("ALTER TABLE t ALTER a SET NOT NULL");
+        assertThat(scenario.within(Duration.ofSeconds(10), change)).isEmpty();
+        scenario.machine(3).resume();
+
+        assertThat(writer.query("COMMIT")).isEqualTo("ERROR 40001");
+        assertThat(session.query("SELECT count(*) FROM t")).isEqualTo("0");
     }
 
     /// No part of the product writes a version in this way.
@@ -327,23 +377,39 @@ final class UnreadVersionsTest {
         scenario.world.runFor(Duration.ofMillis(1_100 - millis));
     }
 
+    private static InternalTransaction begin(Cluster.Node node) {
+        return InternalTransaction.of(
+                node.transactions()
+                        .begin(
+                                new TransactionOptions(
+                                        Isolation.READ_COMMITTED,
+                                        LockMode.OPTIMISTIC,
+                                        false,
+                                        false,
+                                        0)));
+    }
+
+    private static long versionIn(InternalTransaction transaction) {
+        ByteSlice row = transaction.statement().get(CatalogImage.versionRange().start());
+        return new ByteReader(row).getLong();
+    }
+
+    private static long newestVersion(Cluster.Node node) {
+        InternalTransaction transaction = begin(node);
+        try {
+            return versionIn(transaction);
+        } finally {
+            transaction.rollback();
+        }
+    }
+
     private static void commitSettingWithoutLock(Cluster.Node node) {
-        InternalTransaction transaction =
-                InternalTransaction.of(
-                        node.transactions()
-                                .begin(
-                                        new TransactionOptions(
-                                                Isolation.READ_COMMITTED,
-                                                LockMode.OPTIMISTIC,
-                                                false,
-                                                false,
-                                                0)));
-        ByteSlice version = transaction.statement().get(CatalogImage.versionRange().start());
+        InternalTransaction transaction = begin(node);
         CatalogEdits edits = new CatalogEdits();
         edits.writer(Catalog.SHARED).putSetting("history_retention", "2h");
         edits.writeTo(
                 transaction,
-                new ByteReader(version).getLong() + 1,
+                versionIn(transaction) + 1,
                 transaction.statement().readTimestamp(),
                 node.env().clusterVersion());
         transaction.commit(Timestamp.MAX);
