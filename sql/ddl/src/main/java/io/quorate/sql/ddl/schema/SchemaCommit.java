@@ -107,10 +107,7 @@ public final class SchemaCommit {
         if (committed != null) {
             SchemaEvents.recordObjects(manager.env(), overlay.base(), committed.catalog());
             manager.announce(committed, Check.present(committedAt, "it has committed"));
-            long version = committed.catalog().version();
-            if (manager.leases().isEveryoneAt(version)) {
-                publisher.locks().noteSchema(SchemaHint.reachedEveryone(version));
-            }
+            publisher.passOnReach(committed.catalog().version());
             changes.locks().noteCommitted();
             oldCounters.delete(manager.counters(), committed.catalog(), changes.temporary());
         }

@@ -152,7 +152,16 @@ public final class SchemaPublisher {
         Timestamp commit = commit(transaction, result.catalog().version());
         SchemaEvents.recordIndexes(manager.env(), overlay.base(), result.catalog());
         manager.spread(result, commit);
+        passOnReach(result.catalog().version());
         return result.catalog();
+    }
+
+    /// Tells the next holders of the session's locks if all nodes are known to work with a version.
+    /// The oracle may not know that yet.
+    void passOnReach(long version) {
+        if (manager.leases().isEveryoneAt(version)) {
+            locks.noteSchema(SchemaHint.reachedEveryone(version));
+        }
     }
 
     /// Commits a version, and tells the next holder of the version lock how that went. It commits
