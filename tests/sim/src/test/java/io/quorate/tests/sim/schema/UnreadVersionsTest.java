@@ -197,20 +197,17 @@ final class UnreadVersionsTest {
 
     /// The node has answered the last announcements, but has not transferred its lease.
     @Test
-    void aNodeThatMissesAChangeCannotWriteWithItsOldSchema() {
+    void aChangeWaitsForALeaseHolderThatMissesItsAnnouncement() {
         Scenario.Connection session = start(2);
-        Scenario.Connection writer = scenario.connect(3);
+        Scenario.Connection reader = scenario.connect(3);
         awaitPoll();
         session.run("ALTER TABLE t ADD a int");
-        writer.run("BEGIN; INSERT INTO t VALUES (1, NULL)");
-        scenario.machine(3).pause();
+        scenario.world.network().cut(new NodeId(2), new NodeId(3));
 
-        Promise<String> change = session.start("ALTER TABLE t ALTER a SET NOT NULL");
+        Promise<String> change = session.start("ALTER TABLE t ADD b int");
+
         assertThat(scenario.within(Duration.ofSeconds(10), change)).isEmpty();
-        scenario.machine(3).resume();
-
-        assertThat(writer.query("COMMIT")).isEqualTo("ERROR 40001");
-        assertThat(session.query("SELECT count(*) FROM t")).isEqualTo("0");
+        assertThat(reader.query(COLUMNS)).isEqualTo("id a b");
     }
 
     /// No part of the product writes a version in this way.
