@@ -19,8 +19,13 @@ import java.util.Map;
 ///
 /// @param read as in [WriteCommand.Outcome]
 public record DecidedWrites(List<EngineBatch.Write> writes, Timestamp read) {
+    private static final DecidedWrites NONE = new DecidedWrites(List.of(), Timestamp.ZERO);
+
     /// Computes the writes, and has the reader show their result from now on. Locks that are gone are left out.
     public static DecidedWrites assume(DecidedLocks decided, MvccReader reader) {
+        if (decided.isEmpty()) {
+            return NONE;
+        }
         List<EngineBatch.Write> all = new ArrayList<>(2 * decided.byKey().size());
         Timestamp read = Timestamp.ZERO;
         for (Map.Entry<ByteSlice, List<CommittedTxn>> each : decided.byKey().entrySet()) {

@@ -55,7 +55,16 @@ public final class PrewriteCommand implements WriteCommand {
 
     @Override
     public List<ByteSlice> keys() {
-        return request.mutations().stream().map(Mutation::key).toList();
+        return keysOf(request);
+    }
+
+    /// Returns the keys of a request's mutations.
+    public static List<ByteSlice> keysOf(Prewrite request) {
+        List<ByteSlice> keys = new ArrayList<>(request.mutations().size());
+        for (Mutation mutation : request.mutations()) {
+            keys.add(mutation.key());
+        }
+        return keys;
     }
 
     @Override

@@ -8,8 +8,10 @@ import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.skip.SkippingCursor;
 import io.quorate.region.skip.SkippingSnapshot;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Steps over the keys that a batch deleted, and so notes their dead spans before a query meets them.
 public final class DeletionScan {
@@ -28,23 +30,25 @@ public final class DeletionScan {
         this.snapshot = snapshot;
     }
 
-    public static NavigableSet<ByteSlice> deletedBy(EngineBatch batch) {
-        NavigableSet<ByteSlice> keys = new TreeSet<>();
+    /// Returns the keys that a batch deletes, in ascending order.
+    public static List<ByteSlice> deletedBy(EngineBatch batch) {
+        List<ByteSlice> keys = new ArrayList<>();
         for (EngineBatch.Write write : batch.writes()) {
             if (isDeletion(write)) {
                 keys.add(VersionKey.userKey(write.key()));
             }
         }
+        keys.sort(null);
         return keys;
     }
 
     public static boolean isWorthIt(EngineBatch batch) {
-        return batch.writes().size() >= DELETIONS_MIN
-                && batch.writes().stream()
-                                .filter(DeletionScan::isDeletion)
-                                .limit(DELETIONS_MIN)
-                                .count()
-                        == DELETIONS_MIN;
+        List<EngineBatch.Write> writes = batch.writes();
+        int missing = DELETIONS_MIN;
+        for (int i = 0; missing > 0 && missing <= writes.size() - i; i++) {
+            missing -= isDeletion(writes.get(i)) ? 1 : 0;
+        }
+        return missing == 0;
     }
 
     private static boolean isDeletion(EngineBatch.Write write) {
@@ -52,17 +56,16 @@ public final class DeletionScan {
         return write.family() == Family.WRITE && value != null && WriteRecord.isDeletion(value);
     }
 
-    /// @param deleted one at least
-    public static void run(
-            SkippingSnapshot snapshot, KeyRange region, NavigableSet<ByteSlice> deleted) {
+    /// @param deleted one at least, in ascending order
+    public static void run(SkippingSnapshot snapshot, KeyRange region, List<ByteSlice> deleted) {
         KeyRange range =
-                region.intersect(new KeyRange(deleted.first(), deleted.last().successor()));
+                region.intersect(new KeyRange(deleted.getFirst(), deleted.getLast().successor()));
         if (!range.isEmpty()) {
             new DeletionScan(snapshot).scan(range, deleted);
         }
     }
 
-    private void scan(KeyRange range, NavigableSet<ByteSlice> deleted) {
+    private void scan(KeyRange range, List<ByteSlice> deleted) {
         try (RangeScan versions = RangeScan.ofNewest(snapshot, range)) {
             ByteSlice from = range.start();
             for (int misses = 0;
@@ -78,9 +81,15 @@ public final class DeletionScan {
                                     (_, value) -> hasMetRow |= value != null);
                 }
                 crossRemovedLocks(new KeyRange(from, behind == null ? range.end() : behind));
-                from = behind == null ? null : deleted.ceiling(behind);
+                from = behind == null ? null : ceiling(deleted, behind);
             }
         }
+    }
+
+    private static @Nullable ByteSlice ceiling(List<ByteSlice> sorted, ByteSlice key) {
+        int found = Collections.binarySearch(sorted, key);
+        int position = found < 0 ? -found - 1 : found;
+        return position < sorted.size() ? sorted.get(position) : null;
     }
 
     private void crossRemovedLocks(KeyRange range) {

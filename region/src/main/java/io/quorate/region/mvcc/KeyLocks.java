@@ -7,9 +7,9 @@ import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.format.LockRecord;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// All locks of a key: at most one of each transaction, in compatible modes.
@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param stored those in the engine
 /// @param held those that only the leader has
 public record KeyLocks(ByteSlice key, List<LockRecord> stored, List<LockRecord> held) {
+    private static final Comparator<LockRecord> BY_START = Comparator.comparing(LockRecord::start);
+
     /// The lock of the transaction that started then.
     public @Nullable LockRecord of(Timestamp start) {
         LockRecord inEngine = find(stored, start);
@@ -34,15 +36,28 @@ public record KeyLocks(ByteSlice key, List<LockRecord> stored, List<LockRecord> 
         if (stored.isEmpty() && held.isEmpty()) {
             return null;
         }
-        List<LockRecord> others =
-                Stream.concat(stored.stream(), held.stream())
-                        .filter(lock -> !lock.belongsTo(start) && lock.mode().conflictsWith(mode))
-                        .sorted(Comparator.comparing(LockRecord::start))
-                        .toList();
-        return others.isEmpty()
-                ? null
-                : others.getFirst()
-                        .info(key, others.stream().skip(1).map(LockRecord::start).toList());
+        List<LockRecord> others = new ArrayList<>(stored.size() + held.size());
+        addConflicting(stored, start, mode, others);
+        addConflicting(held, start, mode, others);
+        if (others.isEmpty()) {
+            return null;
+        }
+        others.sort(BY_START);
+        List<Timestamp> further = new ArrayList<>(others.size() - 1);
+        for (int i = 1; i < others.size(); i++) {
+            further.add(others.get(i).start());
+        }
+        return others.getFirst().info(key, List.copyOf(further));
+    }
+
+    private static void addConflicting(
+            List<LockRecord> locks, Timestamp start, RowLock mode, List<LockRecord> found) {
+        for (int i = 0; i < locks.size(); i++) {
+            LockRecord lock = locks.get(i);
+            if (!lock.belongsTo(start) && lock.mode().conflictsWith(mode)) {
+                found.add(lock);
+            }
+        }
     }
 
     /// The prewritten PUT or DELETE, if there is one: its transaction may be committed already.

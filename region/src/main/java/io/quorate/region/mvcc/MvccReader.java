@@ -151,9 +151,13 @@ public final class MvccReader implements AutoCloseable {
         return change;
     }
 
-    /// An upper bound on the timestamps of the key's records, found without a search.
-    private Timestamp bound(ByteSlice key) {
-        return times == null ? Timestamp.MAX : times.bound(prefixOf(key));
+    /// An upper bound on the timestamps of the key's records from `since` on, found without a search.
+    /// It may be zero if there are none.
+    private Timestamp bound(ByteSlice key, Timestamp since) {
+        if (times == null) {
+            return Timestamp.MAX;
+        }
+        return times.areAllBefore(since) ? Timestamp.ZERO : times.bound(prefixOf(key));
     }
 
     /// Encodes a key once for its consecutive checks.
@@ -371,7 +375,7 @@ public final class MvccReader implements AutoCloseable {
     /// The newest commit after `floor`, of a mere lock too, that conflicts with a mode. A put conflicts with
     /// KEY SHARE only if the key had no value at `floor`.
     public @Nullable Version conflictAfter(ByteSlice key, Timestamp floor, RowLock mode) {
-        Timestamp bound = bound(key);
+        Timestamp bound = bound(key, floor);
         if (!bound.isAfter(floor) && !assumed.has(key)) {
             return null;
         }
@@ -412,7 +416,7 @@ public final class MvccReader implements AutoCloseable {
         if (decided != null) {
             return decided.record();
         }
-        if (bound(key).isBefore(at)) {
+        if (bound(key, at).isBefore(at)) {
             return null;
         }
         ByteSlice bytes = snapshot.get(Family.WRITE, VersionKey.encode(key, at));
@@ -434,7 +438,9 @@ public final class MvccReader implements AutoCloseable {
         if (decided != null) {
             return decided;
         }
-        if (times != null && times.startBound(prefixOf(key)).isBefore(start)) {
+        if (times != null
+                && (times.haveAllStartedBefore(start)
+                        || times.startBound(prefixOf(key)).isBefore(start))) {
             return null;
         }
         Version own =

@@ -19,12 +19,23 @@ public final class RecordTimes {
     /// The bound on the records that were not reported by key.
     private final AtomicLong floor = new AtomicLong();
 
+    // The bounds for all keys of the replica. They spare encoding a key and reading its slot.
+    private final AtomicLong latest = new AtomicLong();
+    private final AtomicLong latestStart = new AtomicLong();
+
     /// The newest record by key hash, shared by the replicas of a store. A collision only raises a bound.
     public static final class Table {
         private static final int SLOTS = 1 << 15;
 
         /// Pairs of the latest record timestamp and the latest start timestamp.
         private final AtomicLongArray newest = new AtomicLongArray(2 * SLOTS);
+
+        private void raise(int index, long timestamp) {
+            long before = newest.get(index);
+            while (before < timestamp && !newest.compareAndSet(index, before, timestamp)) {
+                before = newest.get(index);
+            }
+        }
 
         private static int slotOf(ByteSlice prefix) {
             return 2 * (prefix.hashCode() & (SLOTS - 1));
@@ -41,14 +52,34 @@ public final class RecordTimes {
     public void add(ByteSlice versionKey, @Nullable ByteSlice record) {
         int slot = Table.slotOf(VersionKey.prefixOf(versionKey));
         long at = VersionKey.timestampValue(versionKey);
-        table.newest.accumulateAndGet(slot, at, Math::max);
-        table.newest.accumulateAndGet(
-                slot + 1, record == null ? at : WriteRecord.latestStart(record, at), Math::max);
+        long start = record == null ? at : WriteRecord.latestStart(record, at);
+        table.raise(slot, at);
+        table.raise(slot + 1, start);
+        raise(latest, at);
+        raise(latestStart, start);
+    }
+
+    private static void raise(AtomicLong bound, long value) {
+        if (bound.get() < value) {
+            bound.accumulateAndGet(value, Math::max);
+        }
     }
 
     /// Reports records of unknown keys: those of the engine at a start, of a snapshot, a merged region or a file.
     public void addAll(Timestamp newest) {
-        floor.accumulateAndGet(newest.value(), Math::max);
+        raise(floor, newest.value());
+        raise(latest, newest.value());
+        raise(latestStart, newest.value());
+    }
+
+    /// Whether all records of the replica lie before a timestamp.
+    boolean areAllBefore(Timestamp at) {
+        return latest.get() < at.value();
+    }
+
+    /// Whether all records of the replica are of transactions that started before a timestamp.
+    boolean haveAllStartedBefore(Timestamp start) {
+        return latestStart.get() < start.value();
     }
 
     /// No record of the key with this version prefix is of a transaction that started later. A transaction that waited for a

@@ -89,6 +89,9 @@ final class DecidedTable {
     }
 
     DecidedLocks of(List<ByteSlice> keys) {
+        if (rows.isEmpty()) {
+            return DecidedLocks.NONE;
+        }
         TreeMap<ByteSlice, List<CommittedTxn>> found = null;
         for (ByteSlice key : keys) {
             Row row = rows.get(key);

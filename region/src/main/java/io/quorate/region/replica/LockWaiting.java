@@ -8,7 +8,6 @@ import io.quorate.common.internal.Deadline;
 import io.quorate.common.trace.Wait;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
-import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
@@ -87,7 +86,7 @@ final class LockWaiting {
     WritePipeline.Work workOf(Prewrite request, RegionCall call) {
         return new WritePipeline.Work(
                 request.header(),
-                request.mutations().stream().map(Mutation::key).toList(),
+                PrewriteCommand.keysOf(request),
                 request.computesCommit(),
                 newestRead ->
                         new PrewriteCommand(

@@ -350,16 +350,9 @@ final class WritePipeline {
                 Function<Timestamp, WriteCommand> command,
                 ProposalBatch batch) {
             Decision decision = null;
-            Function<Timestamp, WriteCommand> marking =
-                    newestRead -> {
-                        WriteCommand made = command.apply(newestRead);
-                        if (made instanceof PessimisticLockCommand) {
-                            latch.markAsLocker();
-                        }
-                        return made;
-                    };
             try {
-                decision = Priority.inheriting(latch::isBlocking, () -> decide(marking, batch));
+                decision =
+                        Priority.inheriting(latch::isBlocking, () -> decide(latch, command, batch));
             } finally {
                 if (!(decision instanceof Decision.Proposed)) {
                     finish(latch);
@@ -400,7 +393,10 @@ final class WritePipeline {
         }
 
         /// What comes of the command, under the latches.
-        private Decision decide(Function<Timestamp, WriteCommand> command, ProposalBatch batch) {
+        private Decision decide(
+                Latches.Holding latch,
+                Function<Timestamp, WriteCommand> command,
+                ProposalBatch batch) {
             // Leadership and borders may have changed while it waited for the latches.
             Leadership.Term term = leadership.current();
             RegionError changed = refusal();
@@ -409,14 +405,15 @@ final class WritePipeline {
             }
             // Both before the snapshot, which then has whatever the table no longer has.
             DecidedLocks decided = term.decided().of(keys);
-            Promise<ProposeResult> ahead = term.decided().carrierOf(decided.byKey().keySet());
+            Promise<ProposeResult> ahead =
+                    decided.isEmpty() ? null : term.decided().carrierOf(decided.byKey().keySet());
             if (computesCommit) {
                 term.decided().markRewritten(decided);
                 if (ahead != null) {
                     return new Decision.Behind(ahead);
                 }
             }
-            Judged judged = evaluate(command, term.held(), decided);
+            Judged judged = evaluate(latch, command, term.held(), decided);
             RegionEntry entry = judged.entry();
             if (entry != null) {
                 return ahead != null
@@ -458,7 +455,10 @@ final class WritePipeline {
         }
 
         private Judged evaluate(
-                Function<Timestamp, WriteCommand> command, HeldLocks held, DecidedLocks decided) {
+                Latches.Holding latch,
+                Function<Timestamp, WriteCommand> command,
+                HeldLocks held,
+                DecidedLocks decided) {
             CachedRows.Reader cached = machine.cache().rows().reader();
             try (EngineSnapshot snapshot = context.engine().snapshot();
                     MvccReader reader =
@@ -472,6 +472,9 @@ final class WritePipeline {
                 // Before the command computes its own commit timestamp.
                 guard.read(commits.read());
                 WriteCommand ready = command.apply(publish());
+                if (ready instanceof PessimisticLockCommand) {
+                    latch.markAsLocker();
+                }
                 WriteCommand.Outcome outcome = outcomeOf(ready, reader);
                 if (ready.mayUseFiles() && commits.writes().isEmpty()) {
                     outcome = withFiles(outcome, reader);
@@ -552,8 +555,13 @@ final class WritePipeline {
         }
 
         private void change(Leadership.Term term, Judged judged) {
-            term.decided().remove(judged.logged());
-            judged.outcome().held().forEach(term.held()::change);
+            if (!judged.logged().isEmpty()) {
+                term.decided().remove(judged.logged());
+            }
+            List<HeldLocks.Change> changes = judged.outcome().held();
+            for (int i = 0; i < changes.size(); i++) {
+                term.held().change(changes.get(i));
+            }
             if (!waiters.isEmpty()) {
                 judged.outcome().freed().forEach(waiters::wakeFirst);
             }

@@ -9,7 +9,6 @@ import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -234,15 +233,7 @@ public final class RegionLoad {
         return switch (request) {
             case RegionRequest.Get get -> spanOf(get.keys(), false);
             case RegionRequest.PessimisticLock lock -> spanOf(lock.keys(), false);
-            case RegionRequest.Prewrite prewrite ->
-                    // A receipt follows the rows into their region after a split.
-                    spanOf(
-                            prewrite.mutations().stream()
-                                    .filter(each ->
-                                            each.kind() != LockKind.LOCK || each.value().isEmpty())
-                                    .map(Mutation::key)
-                                    .toList(),
-                            true);
+            case RegionRequest.Prewrite prewrite -> spanOf(rowKeysOf(prewrite), true);
             case RegionRequest.Scan scan -> spanOf(List.of(scan.range().start()), false);
             case RegionRequest.ScanEach scan ->
                     spanOf(scan.ranges().stream().map(KeyRange::start).toList(), false);
@@ -251,10 +242,31 @@ public final class RegionLoad {
         };
     }
 
+    /// Leaves out a receipt, which follows the rows into their region after a split.
+    private static List<ByteSlice> rowKeysOf(RegionRequest.Prewrite prewrite) {
+        List<ByteSlice> keys = new ArrayList<>(prewrite.mutations().size());
+        for (Mutation each : prewrite.mutations()) {
+            if (each.kind() != LockKind.LOCK || each.value().isEmpty()) {
+                keys.add(each.key());
+            }
+        }
+        return keys;
+    }
+
     private static @Nullable Span spanOf(List<ByteSlice> keys, boolean commits) {
-        return keys.isEmpty()
-                ? null
-                : new Span(copy(Collections.min(keys)), copy(Collections.max(keys)), commits);
+        if (keys.isEmpty()) {
+            return null;
+        }
+        ByteSlice first = keys.getFirst();
+        ByteSlice last = first;
+        for (ByteSlice key : keys) {
+            if (key.compareTo(last) >= 0) {
+                last = key;
+            } else if (key.compareTo(first) < 0) {
+                first = key;
+            }
+        }
+        return new Span(copy(first), copy(last), commits);
     }
 
     /// A key is a view of its whole message, which a sample must not keep alive.

@@ -57,6 +57,20 @@ class RecordTimesTest {
         assertThat(times.startBound(prefix).value()).isEqualTo(300);
     }
 
+    @Test
+    void theBoundsOfTheReplicaCoverReportedAndUnreportedRecords() {
+        WriteRecord put = new WriteRecord(WriteRecord.Kind.PUT, START, false, KEY);
+        times.add(VersionKey.encode(KEY, new Timestamp(201)), put.encode());
+        assertThat(times.areAllBefore(new Timestamp(201))).isFalse();
+        assertThat(times.areAllBefore(new Timestamp(202))).isTrue();
+        assertThat(times.haveAllStartedBefore(START)).isFalse();
+        assertThat(times.haveAllStartedBefore(new Timestamp(102))).isTrue();
+
+        times.addAll(new Timestamp(300));
+        assertThat(times.areAllBefore(new Timestamp(300))).isFalse();
+        assertThat(times.haveAllStartedBefore(new Timestamp(300))).isFalse();
+    }
+
     private List<String> engineCallsOfACommit() {
         Mutation put = new Mutation(LockKind.PUT, KEY, ByteSlice.EMPTY, false, false, START);
         PrewriteCommand command =

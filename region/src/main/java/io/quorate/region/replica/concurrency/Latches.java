@@ -30,12 +30,16 @@ public final class Latches {
     /// Who waits for a key, in the order they came; few keys have anybody. Guarded by `lock`.
     private final Map<ByteSlice, Deque<Holding>> waiting = new HashMap<>();
 
+    /// The turn of every command that need not wait.
+    private final Promise<Boolean> atOnce = Promise.completed(true);
+
     /// A command's place in the queues of its keys.
     public final class Holding {
         /// Each once.
         private final List<ByteSlice> keys;
 
-        private final Promise<Boolean> turn = new Promise<>();
+        /// Replaced under `lock` if it has to wait, before it is handed out.
+        private Promise<Boolean> turn = atOnce;
 
         /// Keys at which it is not first yet. Guarded by `lock`.
         private int awaited;
@@ -119,9 +123,8 @@ public final class Latches {
         holding.keys.add(key);
         lock.lock();
         try {
-            if (holders.putIfAbsent(key, holding) == null) {
-                holding.turn.complete(true);
-            } else {
+            if (holders.putIfAbsent(key, holding) != null) {
+                holding.turn = new Promise<>();
                 waiting.computeIfAbsent(key, _ -> new ArrayDeque<>()).addFirst(holding);
                 holding.awaited = 1;
                 holding.contendedKey = key;
@@ -178,8 +181,8 @@ public final class Latches {
                 }
                 holding.keys.add(key);
             }
-            if (holding.awaited == 0) {
-                holding.turn.complete(true);
+            if (holding.awaited > 0) {
+                holding.turn = new Promise<>();
             }
         } finally {
             lock.unlock();

@@ -103,7 +103,7 @@ public final class ReadGuard {
 
     /// Someone reads at this timestamp. [Timestamp#MAX] sets no bound on commits.
     public void read(Timestamp timestamp) {
-        if (!timestamp.equals(Timestamp.MAX)) {
+        if (timestamp.value() > newestRead.get() && !timestamp.equals(Timestamp.MAX)) {
             newestRead.accumulateAndGet(timestamp.value(), Math::max);
         }
     }
