@@ -511,21 +511,29 @@ final class StatementLocks {
     }
 
     private void takeAtOnce(List<ByteSlice> keys) {
-        List<ByteSlice> sorted = new ArrayList<>(keys);
-        sorted.sort(null);
-        for (RowLock mode : List.of(RowLock.NO_KEY_UPDATE, RowLock.UPDATE)) {
-            List<ByteSlice> absent = new ArrayList<>();
-            List<ByteSlice> others = new ArrayList<>();
-            for (ByteSlice key : sorted) {
-                if (deferred.get(key) == mode && !covers(key, mode)) {
-                    (buffer.mustNotExist(key) ? absent : others).add(key);
-                }
+        List<ByteSlice> sorted = keys;
+        if (keys.size() > 1) {
+            sorted = new ArrayList<>(keys);
+            sorted.sort(null);
+        }
+        takeInMode(sorted, RowLock.NO_KEY_UPDATE);
+        takeInMode(sorted, RowLock.UPDATE);
+    }
+
+    /// Takes those of some deferred locks, given in order, that have this mode.
+    private void takeInMode(List<ByteSlice> keys, RowLock mode) {
+        List<ByteSlice> absent = new ArrayList<>();
+        List<ByteSlice> others = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            ByteSlice key = keys.get(i);
+            if (deferred.get(key) == mode && !covers(key, mode)) {
+                (buffer.mustNotExist(key) ? absent : others).add(key);
             }
-            takeAbsent(absent, mode);
-            if (!others.isEmpty()) {
-                locks.takeKeys(
-                        run, others, new HeldLock(mode, view.timestamp()), WaitPolicy.WAIT, null);
-            }
+        }
+        takeAbsent(absent, mode);
+        if (!others.isEmpty()) {
+            locks.takeKeys(
+                    run, others, new HeldLock(mode, view.timestamp()), WaitPolicy.WAIT, null);
         }
     }
 

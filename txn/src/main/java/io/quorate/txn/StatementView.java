@@ -196,12 +196,13 @@ final class StatementView {
     }
 
     void runAt(Snapshot other, Runnable action) {
-        this.<@Nullable Void>at(
-                other,
-                () -> {
-                    action.run();
-                    return null;
-                });
+        Snapshot outer = snapshot;
+        snapshot = other;
+        try {
+            action.run();
+        } finally {
+            snapshot = outer;
+        }
     }
 
     /// The committed value of a key in the view.

@@ -160,7 +160,9 @@ final class TransactionLocks {
     }
 
     List<LockLog.Entry> notedBefore(Mark mark) {
-        return IntStream.range(0, mark.noted()).mapToObj(noted::entryAt).toList();
+        return mark.noted() == 0
+                ? List.of()
+                : IntStream.range(0, mark.noted()).mapToObj(noted::entryAt).toList();
     }
 
     /// Deadlock detection counts later waits as that transaction's; null for this one's own.
@@ -288,7 +290,9 @@ final class TransactionLocks {
             WaitPolicy wait,
             boolean inOrder,
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
-        keys.forEach(buffer::countLock);
+        for (ByteSlice key : keys) {
+            buffer.countLock(key);
+        }
         OnNewer onNewer = !rerunHelps ? OnNewer.FAIL : run.isRerun() ? onRerun : OnNewer.LOCK_ROWS;
         if (keys.size() == 1) {
             ByteSlice key = keys.iterator().next();

@@ -9,6 +9,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ListView;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -50,8 +51,14 @@ record WriteSet(List<ByteSlice> keys, List<Mutation> mutations, BitSet newKeys) 
         if (places.length > FEW || buffer.requestBytes() > FEW_BYTES) {
             return new WriteSet(keys, mutations, newKeys);
         }
-        List<Mutation> kept = List.copyOf(mutations);
-        return new WriteSet(kept.stream().map(Mutation::key).toList(), kept, newKeys);
+        List<ByteSlice> keptKeys = new ArrayList<>(places.length);
+        List<Mutation> kept = new ArrayList<>(places.length);
+        for (int i = 0; i < places.length; i++) {
+            Mutation mutation = mutations.get(i);
+            keptKeys.add(mutation.key());
+            kept.add(mutation);
+        }
+        return new WriteSet(keptKeys, kept, newKeys);
     }
 
     /// The same with a receipt in the mutation of a key that is only locked.

@@ -163,10 +163,40 @@ final class KeyOrder {
     private Place find(ByteSlice key) {
         Place place = lastPlace;
         if (place == null || place.key() != key) {
-            place = search(key);
+            Place next = place == null ? null : findAfter(place, key);
+            place = next != null ? next : search(key);
             lastPlace = place;
         }
         return place;
+    }
+
+    /// Looks beside the last key, since keys are often asked for in their order. Returns null if the
+    /// key belongs elsewhere.
+    private @Nullable Place findAfter(Place last, ByteSlice key) {
+        if (last.leaf() >= leaves.size()) {
+            return null;
+        }
+        Leaf leaf = leaves.get(last.leaf());
+        int slot = last.isFound() ? last.slot() + 1 : last.slot();
+        if (slot == 0 || slot > leaf.size) {
+            return null;
+        }
+        int order;
+        if (slot < leaf.size) {
+            order = compare(leaf, slot, key);
+        } else if (last.leaf() + 1 < leaves.size()) {
+            // A key from the next leaf's first on belongs there.
+            order = compare(leaves.get(last.leaf() + 1), 0, key) > 0 ? 1 : -1;
+        } else {
+            order = 1;
+        }
+        if (order <= 0) {
+            return order == 0 ? new Place(key, last.leaf(), slot, true) : null;
+        }
+        int before = compare(leaf, slot - 1, key);
+        return before > 0
+                ? null
+                : new Place(key, last.leaf(), before == 0 ? slot - 1 : slot, before == 0);
     }
 
     private Place search(ByteSlice key) {

@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the locks of one [LockRequest], region by region.
@@ -62,12 +61,14 @@ final class LockAcquisition {
     private final LockRequest request;
     private final LockWait wait;
     private final Runnable releaseLeftovers;
-    private final Backoff backoff;
     private final Deque<Part> open = new ArrayDeque<>(1);
     private final SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
     private final ValueBudget budget = ValueBudget.ofLocks();
 
     private boolean metNewer;
+
+    /// Null before the first pause.
+    private @Nullable Backoff backoff;
 
     /// Which version of its keys a part locks.
     private enum Aim {
@@ -112,8 +113,6 @@ final class LockAcquisition {
         this.table = table;
         this.request = request;
         this.wait = wait;
-
-        this.backoff = new Backoff(calls.env(), 2 * NANOS_PER_MILLI, 200 * NANOS_PER_MILLI);
     }
 
     PessimisticLocker.Result run(List<ByteSlice> keys) {
@@ -179,7 +178,7 @@ final class LockAcquisition {
     private void round() {
         List<Part> parts = nextParts();
         if (request.mode() == RowLock.UPDATE) {
-            parts = parts.stream().flatMap(part -> Stream.ofNullable(passSharers(part))).toList();
+            parts = passSharers(parts);
             if (parts.isEmpty()) {
                 return;
             }
@@ -205,6 +204,17 @@ final class LockAcquisition {
         for (int i = 0; i < parts.size(); i++) {
             handle(parts.get(i), results.get(i));
         }
+    }
+
+    private List<Part> passSharers(List<Part> parts) {
+        List<Part> passed = new ArrayList<>(parts.size());
+        for (Part part : parts) {
+            Part next = passSharers(part);
+            if (next != null) {
+                passed.add(next);
+            }
+        }
+        return passed;
     }
 
     /// Applies the KEY SHARE locks that nodes have granted on reference tables, as a region applies its own. This comes first, because
@@ -365,7 +375,7 @@ final class LockAcquisition {
                 }
             }
             case SendResult.Regroup() -> {
-                backoff.pause();
+                pause();
                 enqueue(part);
             }
             case SendResult.Unavailable(String why) ->
@@ -374,7 +384,7 @@ final class LockAcquisition {
                 if (part.unanswered() >= UNANSWERED_MAX) {
                     throw RegionCalls.unavailable(part.keys().getFirst(), why);
                 }
-                backoff.pause();
+                pause();
                 // With the same aim: a lock that was taken at a newer version would not be refused.
                 retry(
                         new Part(
@@ -385,6 +395,13 @@ final class LockAcquisition {
                                 part.unanswered() + 1));
             }
         }
+    }
+
+    private void pause() {
+        if (backoff == null) {
+            backoff = new Backoff(calls.env(), 2 * NANOS_PER_MILLI, 200 * NANOS_PER_MILLI);
+        }
+        backoff.pause();
     }
 
     private void refused(Part part, KeyError error) {

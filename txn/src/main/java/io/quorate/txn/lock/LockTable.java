@@ -208,6 +208,7 @@ public final class LockTable {
         Check.that(
                 primary == null || primary.equals(withPrimary),
                 "the primary stays while any lock names it");
+        boolean hadPrimary = primary != null;
         primary = withPrimary;
         for (ByteSlice key : keys) {
             HeldLock before = held.get(key);
@@ -223,7 +224,7 @@ public final class LockTable {
             }
         }
         latestForUpdate = Timestamp.max(latestForUpdate, lock.since());
-        Check.that(held.get(withPrimary) != null, "the primary is locked first");
+        Check.that(hadPrimary || held.get(withPrimary) != null, "the primary is locked first");
     }
 
     private void confirm(ByteSlice key, HeldLock lock) {

@@ -189,6 +189,26 @@ class MutationBufferTest {
         }
     }
 
+    /// Each search begins beside the last one, also across the boundary of a leaf.
+    @Test
+    void keysInAscendingOrderAreFoundAndInsertedBetweenOthers() {
+        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30), null);
+        Map<String, Optional<String>> model = new TreeMap<>();
+        for (int step : List.of(4, 3, 1)) {
+            for (int number = 0; number < 3_000; number++) {
+                String key = "k" + (10_000 + number);
+                assertThat(buffer.has(ByteSlice.utf8(key))).isEqualTo(model.containsKey(key));
+                if (number % step == 0) {
+                    String value = "step " + step;
+                    buffer.put(ByteSlice.utf8(key), ByteSlice.utf8(value), null, Timestamp.ZERO);
+                    model.put(key, Optional.of(value));
+                }
+            }
+            assertThat(rowsOf(buffer)).isEqualTo(model);
+            assertThat(buffer.keys()).isSorted().hasSize(model.size());
+        }
+    }
+
     @Test
     void whatTransactionsWriteIsBoundedTogether() {
         WriteMemory memory = new WriteMemory(1 << 20);
