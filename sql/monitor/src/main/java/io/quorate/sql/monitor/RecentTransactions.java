@@ -74,10 +74,14 @@ final class RecentTransactions {
         }
         longOnes.addTo(notes);
         shortOnes.addTo(notes);
+        long[] wanted =
+                questions.stream()
+                        .filter(Question::isForRow)
+                        .mapToLong(Question::holder)
+                        .sorted()
+                        .toArray();
         for (TransactionNote note : notes) {
-            for (long start : note.starts()) {
-                byStart.put(start, note);
-            }
+            note.enterUnder(wanted, byStart);
         }
         // A long queue asks thousands of questions, and most are about the same few holders.
         Map<Long, NavigableMap<Long, TransactionNote>> bySession =
@@ -110,6 +114,9 @@ final class RecentTransactions {
             if (!question.isForRow()) {
                 bySession.putIfAbsent(question.holder(), new TreeMap<>());
             }
+        }
+        if (bySession.isEmpty()) {
+            return bySession;
         }
         for (TransactionNote note : notes) {
             Map<Long, TransactionNote> byAge = bySession.get((long) note.processId());

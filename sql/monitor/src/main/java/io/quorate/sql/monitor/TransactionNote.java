@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -94,8 +95,13 @@ final class TransactionNote {
         return false;
     }
 
-    synchronized long[] starts() {
-        return Arrays.copyOf(starts, startCount);
+    /// Enters the note under those of its starts that are among some in ascending order.
+    synchronized void enterUnder(long[] wanted, Map<Long, TransactionNote> byStart) {
+        for (int i = 0; i < startCount; i++) {
+            if (Arrays.binarySearch(wanted, starts[i]) >= 0) {
+                byStart.put(starts[i], this);
+            }
+        }
     }
 
     /// 0 before its first statement.
