@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WriteAllocationTest {
     private static final int ENTRY_BYTES_MAX = 4_600;
-    private static final int FIRING_BYTES_MAX = 21_000;
+    private static final int FIRING_BYTES_MAX = 19_200;
 
     private static final int ROUNDS = 6;
     private static final int STATEMENTS_PER_ROUND = 4;

@@ -263,7 +263,11 @@ public record TableDescriptor(
 
     /// The positions among [#columns()] of the columns that an index goes by.
     public int[] positionsOf(IndexDescriptor index) {
-        return index.columnIds().stream().mapToInt(this::positionOf).toArray();
+        int[] positions = new int[index.columnIds().size()];
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = positionOf(index.columnIds().get(i));
+        }
+        return positions;
     }
 
     /// All that an index is made over: what it goes by, then what it includes.

@@ -73,7 +73,7 @@ final class Activation implements Variables, AutoCloseable {
         shapes = new BodyType[count];
         valueBytes = new long[count];
         variableBytes = count * SLOT_BYTES;
-        for (Slot slot : function.program().predefined().values()) {
+        for (Slot slot : function.predefined()) {
             declare(slot);
         }
         setFound(false);

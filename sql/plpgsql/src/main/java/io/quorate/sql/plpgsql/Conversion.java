@@ -26,6 +26,10 @@ final class Conversion {
     private long lastVersion;
     private boolean hasUserCast;
 
+    // The last two types that were found to be equal.
+    private @Nullable SqlType equalSource;
+    private @Nullable SqlType equalTarget;
+
     /// @param target not `record`
     @Nullable Object apply(
             @Nullable Object value, SqlType source, BodyType target, BodyRunner runner) {
@@ -46,6 +50,19 @@ final class Conversion {
             runner.checkDomain(converted, target);
         }
         return converted;
+    }
+
+    /// Whether two types are equal. Comparing row types takes long, so the last equal pair is remembered.
+    @SuppressWarnings("ReferenceEquality")
+    boolean areEqual(SqlType source, SqlType target) {
+        if (source != equalSource || target != equalTarget) {
+            if (!source.equals(target)) {
+                return false;
+            }
+            equalSource = source;
+            equalTarget = target;
+        }
+        return true;
     }
 
     private static boolean fits(SqlType source, SqlType target) {

@@ -35,6 +35,7 @@ public final class PlFunction {
     private final Part.Procedure procedure;
     private final int[] outputs;
     private final int foundSlot;
+    private final Slot[] predefined;
 
     // By fragment.
     private final @Nullable BodyExpression[] expressions;
@@ -68,6 +69,7 @@ public final class PlFunction {
                         .filter(i -> header.parameters().get(i).isOutput())
                         .toArray();
         foundSlot = Check.present(program.predefined().get("found"), "it is predefined").index();
+        predefined = program.predefined().values().toArray(Slot[]::new);
         expressions = new BodyExpression[program.fragments()];
         statements = new BodyStatement[program.fragments()];
         types = new BodyType[program.slots().size()];
@@ -192,6 +194,11 @@ public final class PlFunction {
     /// The slots of the output parameters.
     int[] outputs() {
         return outputs;
+    }
+
+    /// The variables that it does not declare.
+    Slot[] predefined() {
+        return predefined;
     }
 
     int foundSlot() {

@@ -10,6 +10,7 @@ import io.quorate.sql.routine.Language;
 import io.quorate.sql.routine.TypedRoutine;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,23 @@ public final class PlPgSql implements Language {
             TypedRoutine routine,
             long table,
             @Nullable String oldTable,
-            @Nullable String newTable) {}
+            @Nullable String newTable) {
+        // Each firing looks its function up, and a record's own methods are slow until fully
+        // compiled.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof OnTable that
+                    && table == that.table
+                    && routine.equals(that.routine)
+                    && Objects.equals(oldTable, that.oldTable)
+                    && Objects.equals(newTable, that.newTable);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * routine.hashCode() + Long.hashCode(table);
+        }
+    }
 
     @Override
     public void validate(TypedRoutine routine, BodyRunner runner) {

@@ -159,7 +159,11 @@ final class Results {
         if (!(value instanceof List<?> record)) {
             throw notComposite();
         }
-        if (!valueType.type().fields().isEmpty() && valueType.type().equals(type.type())) {
+        if (!valueType.type().fields().isEmpty()
+                && activation
+                        .function()
+                        .conversionToResult()
+                        .areEqual(valueType.type(), type.type())) {
             return value;
         }
         List<OutputColumn> fields = Conversion.fieldsOf(record);

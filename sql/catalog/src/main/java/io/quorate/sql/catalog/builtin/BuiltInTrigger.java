@@ -13,6 +13,8 @@ public enum BuiltInTrigger {
     TSVECTOR_UPDATE_TRIGGER(3752),
     TSVECTOR_UPDATE_TRIGGER_COLUMN(3753);
 
+    private static final List<BuiltInTrigger> ALL = List.of(values());
+
     private final long oid;
 
     BuiltInTrigger(long oid) {
@@ -29,7 +31,7 @@ public enum BuiltInTrigger {
 
     /// Null if the trigger calls a user's function.
     public static @Nullable BuiltInTrigger of(TriggerDescriptor trigger) {
-        for (BuiltInTrigger each : values()) {
+        for (BuiltInTrigger each : ALL) {
             if (each.oid == trigger.functionOid()) {
                 return each;
             }

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Sums usage counts for one thread. The counts of an attempt are kept apart, so that a retry can discard them.
 public final class UsageTally {
@@ -13,6 +14,9 @@ public final class UsageTally {
     private Map<UsageCounter, long[]> counts = new LinkedHashMap<>();
 
     private final Deque<Map<UsageCounter, long[]>> outer = new ArrayDeque<>(0);
+
+    /// The emptied map of an attempt that has ended. The next one takes it, as a trigger's statement does for each row.
+    private @Nullable Map<UsageCounter, long[]> spare;
 
     public record Count(UsageCounter counter, long value) {}
 
@@ -36,7 +40,8 @@ public final class UsageTally {
     /// Attempts nest, and each needs its [#endAttempt].
     public void beginAttempt() {
         outer.addLast(counts);
-        counts = new LinkedHashMap<>();
+        counts = spare != null ? spare : new LinkedHashMap<>();
+        spare = null;
     }
 
     public void restartAttempt() {
@@ -47,10 +52,16 @@ public final class UsageTally {
     public void endAttempt() {
         Map<UsageCounter, long[]> inner = counts;
         Map<UsageCounter, long[]> before = outer.removeLast();
-        if (!before.isEmpty()) {
-            counts = before;
-            inner.forEach((counter, value) -> add(counter, value[0]));
+        if (before.isEmpty()) {
+            spare = before;
+            return;
         }
+        counts = before;
+        for (Map.Entry<UsageCounter, long[]> each : inner.entrySet()) {
+            add(each.getKey(), each.getValue()[0]);
+        }
+        inner.clear();
+        spare = inner;
     }
 
     /// Removes and returns the counts that no retry can discard.

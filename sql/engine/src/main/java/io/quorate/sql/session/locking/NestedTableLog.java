@@ -18,6 +18,9 @@ public final class NestedTableLog {
     /// So many statements tell where a routine should run.
     private static final int RUNS_MAX = 8;
 
+    /// The most plans that are recognized when a loop repeats them.
+    private static final int PLANS_MAX = 16;
+
     private static final Comparator<Lock> ORDER =
             Comparator.comparingLong(Lock::table).thenComparing(Lock::mode);
 
@@ -25,6 +28,10 @@ public final class NestedTableLog {
     private final SortedSet<Long> scanned = new TreeSet<>();
     private final SortedSet<Lock> locks = new TreeSet<>(ORDER);
     private final List<PlanKeys.Run> runs = new ArrayList<>(0);
+
+    /// The first plans whose tables and locks have been collected.
+    private final List<PhysicalPlan> collected = new ArrayList<>(0);
+
     private @Nullable Consumer<CompiledPlan> listener;
     private boolean isStarted;
     private boolean writes;
@@ -51,7 +58,7 @@ public final class NestedTableLog {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // A loop repeats one plan.
+    @SuppressWarnings("ReferenceEquality") // A loop repeats its plans.
     private void collect(CompiledPlan compiled, @Nullable Object[] parameters) {
         PhysicalPlan plan = compiled.physical();
         if (!isStarted || plan == last) {
@@ -60,6 +67,14 @@ public final class NestedTableLog {
         last = plan;
         if (runs.size() < RUNS_MAX && !compiled.forwardability().keys().isEmpty()) {
             runs.add(new PlanKeys.Run(compiled.forwardability().keys(), parameters));
+        }
+        for (int i = 0; i < collected.size(); i++) {
+            if (collected.get(i) == plan) {
+                return;
+            }
+        }
+        if (collected.size() < PLANS_MAX) {
+            collected.add(plan);
         }
         writes |= plan.writes();
         plan.changedTables().forEach(table -> changed.add(table.oid()));
@@ -99,6 +114,7 @@ public final class NestedTableLog {
             scanned.clear();
             locks.clear();
             runs.clear();
+            collected.clear();
         }
     }
 }

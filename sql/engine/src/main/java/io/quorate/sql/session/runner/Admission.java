@@ -138,7 +138,7 @@ final class Admission {
                 awaitReferenced(plan);
                 // PostgreSQL computes a row before it locks it, so it holds none while it waits
                 // here.
-                plan.locks().ofSequences(statement.parameters()).forEach(this::lockIfContended);
+                lockIfContended(plan.locks().ofSequences(statement.parameters()));
             }
             boolean hasChanged = guard.catchUpAfter(waits) && visibleSchema.schema() != schema;
             if (refused == null && !hasChanged && guard.awaitWritable(plan.physical())) {
@@ -154,7 +154,7 @@ final class Admission {
         if (plan.physical().root() instanceof PlanNode.Insert insert
                 && insert.conflict() == null
                 && hasRows(insert.input())) {
-            plan.locks().ofForeignKeys().forEach(this::lockIfContended);
+            lockIfContended(plan.locks().ofForeignKeys());
         }
     }
 
@@ -178,6 +178,12 @@ final class Admission {
                 });
     }
 
+    private void lockIfContended(List<Lock> wanted) {
+        for (int i = 0; i < wanted.size(); i++) {
+            lockIfContended(wanted.get(i));
+        }
+    }
+
     private void lockIfContended(Lock lock) {
         if (locks.isContended(lock.tag(), lock.mode())) {
             guard.lock(lock);
@@ -188,9 +194,13 @@ final class Admission {
     private @Nullable Lock take(PlanLocks wanted, boolean locksKeysOnDemand, boolean isInTurn) {
         Lock refused = null;
         if (isInTurn) {
-            wanted.named().forEach(guard::lock);
-            wanted.routers()
-                    .forEach(oid -> lockIfContended(new Lock(oid, TableLockMode.ROW_EXCLUSIVE)));
+            List<Lock> named = wanted.named();
+            for (int i = 0; i < named.size(); i++) {
+                guard.lock(named.get(i));
+            }
+            for (long oid : wanted.routers()) {
+                lockIfContended(new Lock(oid, TableLockMode.ROW_EXCLUSIVE));
+            }
         } else {
             refused = tryLock(wanted.named());
         }
@@ -201,9 +211,9 @@ final class Admission {
     }
 
     private @Nullable Lock tryLock(List<Lock> wanted) {
-        for (Lock lock : wanted) {
-            if (!guard.tryLock(lock)) {
-                return lock;
+        for (int i = 0; i < wanted.size(); i++) {
+            if (!guard.tryLock(wanted.get(i))) {
+                return wanted.get(i);
             }
         }
         return null;

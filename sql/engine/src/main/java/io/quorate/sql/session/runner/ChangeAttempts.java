@@ -20,7 +20,6 @@ import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -91,17 +90,16 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
         }
         StatementContext context = runner.contextOf(admitted, null);
         try {
-            Supplier<HeldRows> run =
-                    () ->
-                            execute(
-                                    admitted.plan(),
-                                    runner.executionOf(statement, context, commitsItself));
+            ExecutionContext execution = runner.executionOf(statement, context, commitsItself);
             // The snapshot of a plain INSERT may lack commits from before it began. They must leave
             // no gap in a sequence.
             HeldRows rows =
                     !commitsItself && admitted.plan().forwardability().isPlainInsert()
-                            ? runner.sequences().puttingBackForRerun(admitted.schema(), run)
-                            : run.get();
+                            ? runner.sequences()
+                                    .puttingBackForRerun(
+                                            admitted.schema(),
+                                            () -> execute(admitted.plan(), execution))
+                            : execute(admitted.plan(), execution);
 
             RowSource returned = rows.read();
             if (commitsItself) {

@@ -85,7 +85,8 @@ public final class RowStatement {
 
     /// Returns a new set with all facts of the statement.
     Set<Fact> copyFacts() {
-        Set<Fact> all = EnumSet.copyOf(facts);
+        Set<Fact> all = EnumSet.noneOf(Fact.class);
+        all.addAll(facts);
         all.addAll(forwardingFacts);
         return all;
     }

@@ -540,8 +540,8 @@ public final class SchemaGuard {
 
     /// A view has no write block. Its lock shows that a change may have committed which this node has yet to learn of.
     private boolean areBeingChanged(List<Long> views) {
-        for (long view : views) {
-            if (locks.isContended(LockTag.relation(view), TableLockMode.ACCESS_SHARE)) {
+        for (int i = 0; i < views.size(); i++) {
+            if (locks.isContended(LockTag.relation(views.get(i)), TableLockMode.ACCESS_SHARE)) {
                 return true;
             }
         }
@@ -550,10 +550,13 @@ public final class SchemaGuard {
 
     /// A plan names all tables that its foreign keys and rows could reach. The locks tell which ones it uses so far.
     private List<TableDescriptor> writtenAmong(List<TableDescriptor> reached) {
-        List<TableDescriptor> written = new ArrayList<>();
-        for (TableDescriptor table : reached) {
-            if (holds(table, TableLockMode.ROW_EXCLUSIVE)) {
-                written.add(table);
+        if (reached.isEmpty()) {
+            return reached;
+        }
+        List<TableDescriptor> written = new ArrayList<>(reached.size());
+        for (int i = 0; i < reached.size(); i++) {
+            if (holds(reached.get(i), TableLockMode.ROW_EXCLUSIVE)) {
+                written.add(reached.get(i));
             }
         }
         return written;
@@ -562,7 +565,9 @@ public final class SchemaGuard {
     /// Returns the shared ones.
     private List<TableDescriptor> noteWritten(Schema bound, List<TableDescriptor> reached) {
         List<TableDescriptor> written = writtenAmong(reached);
-        written.forEach(temporary::wrote);
+        for (int i = 0; i < written.size(); i++) {
+            temporary.wrote(written.get(i));
+        }
         return shared(bound, written);
     }
 
@@ -658,10 +663,10 @@ public final class SchemaGuard {
     }
 
     private static boolean areAmong(List<TableDescriptor> tables, List<TableDescriptor> others) {
-        for (TableDescriptor table : tables) {
+        for (int i = 0; i < tables.size(); i++) {
             boolean isFound = false;
-            for (TableDescriptor other : others) {
-                isFound |= other.oid() == table.oid();
+            for (int j = 0; j < others.size(); j++) {
+                isFound |= others.get(j).oid() == tables.get(i).oid();
             }
             if (!isFound) {
                 return false;
@@ -689,11 +694,13 @@ public final class SchemaGuard {
             now = schemas.reload();
         }
         boolean isAccepted = fixed == null || fixed.covers(checked, false);
-        for (TableDescriptor table : checked) {
+        for (int i = 0; i < checked.size(); i++) {
+            TableDescriptor table = checked.get(i);
             TableDescriptor newest = now.table(table.oid());
             isAccepted &= newest != null && newest.acceptsChecksOf(table);
         }
-        for (TableDescriptor table : written) {
+        for (int i = 0; i < written.size(); i++) {
+            TableDescriptor table = written.get(i);
             TableDescriptor newest = now.table(table.oid());
             isAccepted &= newest != null && newest.acceptsWritesOf(table.version());
         }
@@ -703,7 +710,9 @@ public final class SchemaGuard {
         if (!isAccepted || isAnyBlocked(written, now)) {
             return false;
         }
-        written.forEach(table -> openPin().add(table));
+        for (int i = 0; i < written.size(); i++) {
+            openPin().add(written.get(i));
+        }
         noteReads(bound, written);
         noteReads(bound, checked);
         return true;
@@ -712,10 +721,14 @@ public final class SchemaGuard {
     /// The stored tables behind a plan's descriptors, which may be derived, without those that are
     /// temporary or changed by the transaction.
     private List<TableDescriptor> shared(Schema bound, List<TableDescriptor> tables) {
+        if (tables.isEmpty()) {
+            return tables;
+        }
         List<TableDescriptor> shared = new ArrayList<>(tables.size());
-        for (TableDescriptor planned : tables) {
+        for (int i = 0; i < tables.size(); i++) {
             TableDescriptor table =
-                    Check.present(bound.table(planned.oid()), "a plan's table is in its schema");
+                    Check.present(
+                            bound.table(tables.get(i).oid()), "a plan's table is in its schema");
             if (!temporary.has(table) && !active.hasChanged(table)) {
                 shared.add(table);
             }
@@ -724,8 +737,8 @@ public final class SchemaGuard {
     }
 
     private static boolean areIn(Catalog schema, List<TableDescriptor> tables) {
-        for (TableDescriptor table : tables) {
-            if (!SnapshotSchema.isIn(schema, table)) {
+        for (int i = 0; i < tables.size(); i++) {
+            if (!SnapshotSchema.isIn(schema, tables.get(i))) {
                 return false;
             }
         }

@@ -14,6 +14,7 @@ import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.txn.api.DuplicateError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The error if the key of a new row exists in an index, made from what was to be written there.
@@ -32,6 +33,21 @@ public record DuplicateKey(
                         ? rows.decode(key, value)
                         : rows.decodeEntry(index, key, value);
         return error(table, index, row, format, schema);
+    }
+
+    /// Compares `rows` first, which tells tables apart at once. The write buffer calls this for each row.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof DuplicateKey that
+                && rows.equals(that.rows)
+                && Objects.equals(index, that.index)
+                && Objects.equals(format, that.format)
+                && Objects.equals(schema, that.schema);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(rows, index, format, schema);
     }
 
     /// For an index whose entries do not tell the values of its columns.

@@ -129,7 +129,8 @@ final class RowWriter implements TableWriter {
     }
 
     private void checkStatement(@Nullable Object[] row, BoundCheck.Kind kind) {
-        for (PlanNode.NamedCheck check : statementChecks) {
+        for (int i = 0; i < statementChecks.size(); i++) {
+            PlanNode.NamedCheck check = statementChecks.get(i);
             if (check.kind() == kind
                     && !statement.beforeStatement(() -> frame.passes(check.condition(), row))) {
                 throw violated(check, row);

@@ -259,12 +259,13 @@ final class TreeWriter implements TableWriter {
     }
 
     private RowWriter writerOf(Member member) {
-        return writers.computeIfAbsent(
-                member.number(),
-                _ -> {
-                    PlanNode.ChangedTable table = tableOf(member);
-                    return new RowWriter(table, table.viewChecks(), frame, freedKeys);
-                });
+        RowWriter writer = writers.get(member.number());
+        if (writer == null) {
+            PlanNode.ChangedTable table = tableOf(member);
+            writer = new RowWriter(table, table.viewChecks(), frame, freedKeys);
+            writers.put(member.number(), writer);
+        }
+        return writer;
     }
 
     private PlanNode.ChangedTable tableOf(Member member) {

@@ -14,6 +14,7 @@ public final class Account implements AutoCloseable {
     private long peakBytes;
     private long writtenBytes;
     private boolean isClosed;
+    private int position;
 
     Account(Workspace workspace, boolean isSpillable) {
         this.workspace = workspace;
@@ -59,6 +60,15 @@ public final class Account implements AutoCloseable {
             workspace.giveBack(grantedBytes - heldBytes, isSpillable);
             grantedBytes = heldBytes;
         }
+    }
+
+    /// Its index among the open accounts of the workspace, which can thus remove it without a search.
+    int position() {
+        return position;
+    }
+
+    void setPosition(int index) {
+        position = index;
     }
 
     boolean isSpillable() {

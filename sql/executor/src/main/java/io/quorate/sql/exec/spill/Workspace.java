@@ -4,9 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.nearest.VectorCache;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 
 /// What one query holds, in memory and on disk. For one thread.
 ///
@@ -35,7 +33,10 @@ public final class Workspace implements AutoCloseable {
     private final FileQuota fileQuota;
     private final long spillableBytesMax;
     private final long fixedBytesMax;
-    private final SequencedSet<Account> accounts = new LinkedHashSet<>();
+
+    /// The open accounts, each at its [position][Account#position].
+    private final List<Account> accounts = new ArrayList<>(2);
+
     private final List<Runnable> closers = new ArrayList<>(0);
     private long spillableBytes;
     private long fixedBytes;
@@ -67,6 +68,7 @@ public final class Workspace implements AutoCloseable {
 
     private Account open(boolean isSpillable) {
         Account account = new Account(this, isSpillable);
+        account.setPosition(accounts.size());
         accounts.add(account);
         return account;
     }
@@ -160,8 +162,17 @@ public final class Workspace implements AutoCloseable {
         }
     }
 
+    /// Forgets an account, unless [#close] has removed it already.
     void closed(Account account) {
-        accounts.remove(account);
+        int position = account.position();
+        if (position >= accounts.size() || accounts.get(position) != account) {
+            return;
+        }
+        Account last = accounts.removeLast();
+        if (last != account) {
+            last.setPosition(position);
+            accounts.set(position, last);
+        }
     }
 
     /// What it was made with.
@@ -214,7 +225,7 @@ public final class Workspace implements AutoCloseable {
             closers.removeLast().run();
         }
         while (!accounts.isEmpty()) {
-            accounts.removeFirst().close();
+            accounts.removeLast().close();
         }
     }
 }

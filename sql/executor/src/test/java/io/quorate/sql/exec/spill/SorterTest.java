@@ -110,6 +110,22 @@ class SorterTest {
     }
 
     @Test
+    void aWorkspaceClosesTheAccountsThatOthersHaveLeftInAnyOrder() {
+        try (Workspace workspace = new Workspace(memory, files, QUOTA_BYTES)) {
+            List<Account> accounts = new ArrayList<>();
+            for (int i = 0; i < 20; i++) {
+                accounts.add(workspace.fixed());
+                accounts.getLast().take(100);
+            }
+            for (int i = 0; i < 10; i++) {
+                accounts.remove(random.nextInt(accounts.size())).close();
+            }
+            assertThat(memory.heldBytes()).isPositive();
+        }
+        assertThat(memory.heldBytes()).isZero();
+    }
+
+    @Test
     void aFullDiskEndsTheQueryOnly() {
         disk.limitBytes((256L << 20) + (1 << 20));
         try (Workspace workspace = new Workspace(memory, files, QUOTA_BYTES)) {
