@@ -2,6 +2,7 @@ package io.quorate.region.layout;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
@@ -74,7 +75,8 @@ final class ExpiryScan {
         ByteSlice resumeAt = history.valid() ? history.key() : null;
         return new Found(
                 new ExpiredPage(records, keys, readBytes, rowBytes, valueBytes, resumeAt),
-                markers(),
+                // This also fills the engine's cache, before the appliers wait for a second look.
+                markersAmong(deletions, snapshot.stored()),
                 garbage);
     }
 
@@ -125,11 +127,12 @@ final class ExpiryScan {
         return copy != null && WriteRecord.refersToValue(copy);
     }
 
-    /// Returns the deletions that no later change has replaced. This also brings their entries into
-    /// the engine's cache, before the appliers wait for a second look.
-    private List<ByteSlice> markers() {
+    /// Returns the deletions that no later change has replaced in a snapshot of the stored engine.
+    ///
+    /// @param deletions version keys, in ascending order
+    static List<ByteSlice> markersAmong(List<ByteSlice> deletions, EngineSnapshot stored) {
         List<ByteSlice> markers = new ArrayList<>();
-        try (SectionLookup section = new SectionLookup(snapshot.stored())) {
+        try (SectionLookup section = SectionLookup.ofPresentKeys(stored)) {
             for (ByteSlice deletion : deletions) {
                 ByteSlice sectionKey = NewestSection.key(VersionKey.userKey(deletion));
                 if (NewestSection.isAt(section.entry(sectionKey), deletion)) {

@@ -6,7 +6,7 @@ import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.StorageEngine.Family;
 import org.jspecify.annotations.Nullable;
 
-/// Looks up the keys of a large command in the newest section. While they ascend and lie close together, it steps a cursor,
+/// Looks up many keys in the newest section. While they ascend and lie close together, it steps a cursor,
 /// which costs a fraction of a point lookup. For one thread; close it before the snapshot.
 final class SectionLookup implements AutoCloseable {
     /// Fewer keys do not pay for a cursor.
@@ -18,15 +18,35 @@ final class SectionLookup implements AutoCloseable {
     /// The cursor is used as long as each seek but the first is followed by so many lookups, on average.
     private static final int LOOKUPS_PER_SEEK = 32;
 
+    /// The same two limits for keys that exist. A point lookup then reads a data block and not only a
+    /// filter, so it costs about as much as a seek, or a dozen steps.
+    private static final int STEPS_TO_PRESENT_MAX = 12;
+
+    private static final int PRESENT_LOOKUPS_PER_SEEK = 2;
+
     private final EngineSnapshot stored;
+    private final int stepsMax;
+    private final int lookupsPerSeek;
     private @Nullable Cursor cursor;
     private int credit = LOOKUPS_PER_SEEK;
 
     /// No entry lies between this key and the cursor; null if the cursor has to seek.
     private @Nullable ByteSlice emptyFrom;
 
+    /// Makes a lookup for the keys of a command, of which many may be new.
     SectionLookup(EngineSnapshot stored) {
+        this(stored, STEPS_MAX, LOOKUPS_PER_SEEK);
+    }
+
+    private SectionLookup(EngineSnapshot stored, int stepsMax, int lookupsPerSeek) {
         this.stored = stored;
+        this.stepsMax = stepsMax;
+        this.lookupsPerSeek = lookupsPerSeek;
+    }
+
+    /// Makes a lookup for keys that nearly all have an entry.
+    static SectionLookup ofPresentKeys(EngineSnapshot stored) {
+        return new SectionLookup(stored, STEPS_TO_PRESENT_MAX, PRESENT_LOOKUPS_PER_SEEK);
     }
 
     @Nullable ByteSlice entry(ByteSlice sectionKey) {
@@ -39,7 +59,7 @@ final class SectionLookup implements AutoCloseable {
             if (stepTo(cursor, sectionKey)) {
                 credit++;
             } else {
-                credit -= LOOKUPS_PER_SEEK;
+                credit -= lookupsPerSeek;
                 cursor.seek(sectionKey);
             }
             emptyFrom = cursor.gaveUp() ? null : sectionKey;
@@ -56,7 +76,7 @@ final class SectionLookup implements AutoCloseable {
             return false;
         }
         for (int steps = 0; open.valid() && open.key().compareTo(key) < 0; steps++) {
-            if (steps == STEPS_MAX) {
+            if (steps == stepsMax) {
                 return false;
             }
             open.next();

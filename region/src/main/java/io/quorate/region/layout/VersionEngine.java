@@ -197,10 +197,9 @@ public final class VersionEngine implements StorageEngine {
     /// Looks at each entry again, because an applier may have replaced the marker since.
     private void deleteMarkers(List<ByteSlice> versionKeys) {
         EngineBatch batch = new EngineBatch();
-        for (ByteSlice versionKey : versionKeys) {
-            ByteSlice sectionKey = NewestSection.key(VersionKey.userKey(versionKey));
-            if (NewestSection.isAt(stored.get(Family.WRITE, sectionKey), versionKey)) {
-                batch.delete(Family.WRITE, sectionKey);
+        try (EngineSnapshot now = stored.snapshot()) {
+            for (ByteSlice marker : ExpiryScan.markersAmong(versionKeys, now)) {
+                batch.delete(Family.WRITE, NewestSection.key(VersionKey.userKey(marker)));
             }
         }
         stored.write(batch);

@@ -12,6 +12,7 @@ import io.quorate.region.cache.CachedRows;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.cache.RowCache;
+import io.quorate.region.engine.RocksEngine;
 import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
@@ -23,8 +24,10 @@ import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,8 +36,7 @@ final class HistoryBudgetsTest {
     private static final int ROWS = 100;
 
     private final MemoryEngine memory = new MemoryEngine(new MemoryStorage());
-    private final VersionEngine engine =
-            Converted.withGenerations(counting(StorageEngine.class, memory));
+    private VersionEngine engine = Converted.withGenerations(counting(StorageEngine.class, memory));
     private long time = 10;
 
     /// The puts and deletions outside STATE.
@@ -69,6 +71,40 @@ final class HistoryBudgetsTest {
 
         assertThat(records).isEqualTo(4 * ROWS);
         assertThat(memory.estimateBytes(Family.WRITE, ByteSlice.EMPTY, null)).isZero();
+    }
+
+    /// Seven entries of live rows lie between two markers, as younger markers do under steady deletes.
+    /// The engine is RocksDB, because the cursors of the memory engine give up on purpose.
+    @Test
+    void scatteredDeletionMarkersAreCollectedWithoutGets(@TempDir Path directory) {
+        try (RocksEngine rocks = RocksEngine.open(directory, 64 << 20)) {
+            engine = Converted.withGenerations(counting(StorageEngine.class, rocks));
+            commit(ROWS, 100);
+            EngineBatch deletions = new EngineBatch();
+            time += 4;
+            for (int row = 0; row < ROWS; row += 8) {
+                deletions.put(
+                        Family.WRITE,
+                        VersionKey.encode(key(row), new Timestamp(time - 1)),
+                        new WriteRecord(
+                                        WriteRecord.Kind.DELETE,
+                                        new Timestamp(time - 2),
+                                        false,
+                                        null)
+                                .encode());
+            }
+            engine.write(deletions);
+            gets = 0;
+
+            collectAll();
+
+            assertThat(gets).isZero();
+            for (int row = 0; row < ROWS; row++) {
+                assertThat(rocks.get(Family.WRITE, NewestSection.key(key(row))) == null)
+                        .as("row %d is gone", row)
+                        .isEqualTo(row % 8 == 0);
+            }
+        }
     }
 
     @Test
