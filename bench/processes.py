@@ -18,6 +18,8 @@ HARMLESS_PAUSE_SECONDS = 1
 RECOVERY_SECONDS = 3  # after a longer pause, while timers catch up and standbys reconnect
 STOPPED_SECONDS = 0.3  # a quarter of a leader's lease
 RENEWAL_SECONDS = 0.01
+RENEWAL_STEPS_MAX = 6  # of that length in one burst
+RENEWING_THREADS = re.compile(r"\((carrier|raft-liveness|GC Thread#\d+|VM Thread)\) R ")
 
 
 class Failure(Exception):
@@ -68,7 +70,10 @@ def _renewing_leases(nodes: set[int]) -> Iterator[None]:
     def renew() -> None:
         while not ended.wait(STOPPED_SECONDS):
             _signal(nodes, signal.SIGCONT)
-            time.sleep(RENEWAL_SECONDS)
+            for _ in range(RENEWAL_STEPS_MAX):
+                time.sleep(RENEWAL_SECONDS)
+                if not any(map(_is_renewing, nodes)):
+                    break
             _signal(nodes, signal.SIGSTOP)
 
     thread = threading.Thread(target=renew)
@@ -78,6 +83,15 @@ def _renewing_leases(nodes: set[int]) -> Iterator[None]:
     finally:
         ended.set()
         thread.join()
+
+
+def _is_renewing(pid: int) -> bool:
+    """Whether a node still runs what its heartbeats wait for. A heap collection over several bursts would outlast a lease."""
+    for stat in Path(f"/proc/{pid}/task").glob("*/stat"):
+        with suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended
+            if RENEWING_THREADS.search(stat.read_text()):
+                return True
+    return False
 
 
 @contextmanager
