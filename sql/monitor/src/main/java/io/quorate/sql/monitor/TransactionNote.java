@@ -95,7 +95,9 @@ final class TransactionNote {
         return false;
     }
 
-    /// Enters the note under those of its starts that are among some in ascending order.
+    /// Puts this note into `byStart` under each of its start timestamps that is in `wanted`.
+    ///
+    /// @param wanted start timestamps in ascending order
     synchronized void enterUnder(long[] wanted, Map<Long, TransactionNote> byStart) {
         for (int i = 0; i < startCount; i++) {
             if (Arrays.binarySearch(wanted, starts[i]) >= 0) {
