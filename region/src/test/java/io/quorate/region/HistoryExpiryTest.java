@@ -2,10 +2,15 @@ package io.quorate.region;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.env.Promise;
+import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.layout.Generation;
 import io.quorate.region.layout.VersionEngine;
+import io.quorate.region.testing.RegionCluster;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,6 +40,38 @@ class HistoryExpiryTest extends ReshapedStores {
 
         await(() -> historyBytes() == 0);
         assertThat(garbage()).isZero();
+    }
+
+    /// RocksDB creates the history's column family only after the manual compactions under way.
+    @Test
+    void aSnapshotIsInstalledWhileTheFirstGenerationWaitsForTheEngine() {
+        clusterVersion = 5;
+        start(NO_LOG_KEPT);
+        run(2);
+        cluster.node(THREE).engine().flush();
+        cluster.losePower(THREE);
+        commit("a", "missed");
+        compactLogs();
+        Promise<Boolean> waits = new Promise<>();
+        Promise<Boolean> compacted = new Promise<>();
+        cluster.observingWrites((_, batch) -> {
+            if (batch.writes().stream().anyMatch(HistoryExpiryTest::isOfLaterGeneration)) {
+                waits.complete(true);
+                compacted.await();
+            }
+        });
+        cluster.atVersion(6).restart(THREE);
+        cluster.awaitRunning(THREE);
+        await(waits::isDone);
+
+        await(() -> cluster.isSame(RegionCluster.NODES));
+
+        compacted.complete(true);
+        await(() -> new VersionEngine(cluster.node(THREE).engine()).usesGenerations());
+    }
+
+    private static boolean isOfLaterGeneration(EngineBatch.Write write) {
+        return write.family() == Family.WRITE && Generation.isInKeySpace(write.key());
     }
 
     private Timestamp collectUpToARollback() {

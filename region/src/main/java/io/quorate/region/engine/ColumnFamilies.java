@@ -87,7 +87,11 @@ final class ColumnFamilies implements AutoCloseable {
             byte @Nullable [] upper,
             CompactRangeOptions options)
             throws RocksDBException {
-        compactionLock.readLock().lock();
+        // tryLock() passes a creation that waits for a long compaction. The flush loop compacts the
+        // locks, and would flush nothing behind it.
+        if (!compactionLock.readLock().tryLock()) {
+            compactionLock.readLock().lock();
+        }
         try {
             db.compactRange(get(family).handle(), lower, upper, options);
         } finally {

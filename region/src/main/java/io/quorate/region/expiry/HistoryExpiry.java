@@ -47,6 +47,7 @@ public final class HistoryExpiry {
     private volatile List<Long> dueSinceNanos = List.of();
 
     // Owned by the thread.
+    private boolean isPrepared;
     private boolean needsReview = true;
     private @Nullable GenerationPurge purge;
 
@@ -101,10 +102,14 @@ public final class HistoryExpiry {
 
     /// Does the next piece of work, and returns how long to wait afterwards.
     private long step() {
-        if (!engine.usesGenerations()
-                && !(ClusterFeature.HISTORY_GENERATIONS.isActive(env)
-                        && engine.unconvertedFrom() == null)) {
-            return RETRY_NANOS;
+        if (!engine.usesGenerations() && !isPrepared) {
+            if (!ClusterFeature.HISTORY_GENERATIONS.isActive(env)
+                    || engine.unconvertedFrom() != null) {
+                return RETRY_NANOS;
+            }
+            // Before the page begins, or snapshots would wait as long as this does.
+            engine.prepareGenerations();
+            isPrepared = true;
         }
         if (!store.installs().tryBeginPage()) {
             return INSTALL_WAIT_NANOS;

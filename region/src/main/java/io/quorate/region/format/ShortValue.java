@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A value inside a lock or write record, which spares reading it from DEFAULT.
 public final class ShortValue {
-    /// The limit in locks and in the writes of a log entry. A commit repeats such a value.
+    /// The limit in the locks of a prewrite of few keys. Their commit repeats such a value.
     public static final int BYTES_MAX = 255;
 
     /// The same for a one-phase commit, and for a prewrite of many keys, from cluster version 4.

@@ -159,19 +159,20 @@ public final class VersionEngine implements StorageEngine {
         return isEmpty(generations.open().storedRange(ByteSlice.EMPTY, null));
     }
 
+    /// Makes the first write to the generations' key space, which may wait for a long compaction and
+    /// is otherwise left to an applier. Call it from cluster version 6 on, and without holding a lock.
+    public void prepareGenerations() {
+        EngineBatch first = new EngineBatch();
+        first.delete(Family.WRITE, Generation.KEY_SPACE);
+        stored.write(first);
+    }
+
     /// Closes the open generation and begins the next one. Does nothing before the conversion has
     /// ended, or during a bulk load.
     ///
     /// @param newestLoaded an upper bound on the timestamps of the records that were in the engine
     ///     when it was opened, or that came in bulk loads
     public void beginGeneration(Timestamp newestLoaded) {
-        if (!usesGenerations()) {
-            // The first write to the generations' key space may wait for a compaction. It is made
-            // here, so that no applier waits.
-            EngineBatch first = new EngineBatch();
-            first.delete(Family.WRITE, Generation.KEY_SPACE);
-            stored.write(first);
-        }
         exclusively(() -> {
             if (frontier.key() == null && openLoads.get() == 0) {
                 Timestamp newest = Timestamp.max(newestLoaded, new Timestamp(newestWritten.get()));

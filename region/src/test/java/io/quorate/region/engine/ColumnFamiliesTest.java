@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,16 +37,7 @@ class ColumnFamiliesTest {
                 FlushOptions flush = new FlushOptions().setWaitForFlush(true);
                 CompactRangeOptions compaction = new CompactRangeOptions();
                 Overtaken db = new Overtaken(engine.db())) {
-            ColumnFamilies families =
-                    new ColumnFamilies(
-                            db,
-                            new EngineDirectory(directory),
-                            Stream.of(ColumnFamily.values())
-                                    .filter(engine::has)
-                                    .map(engine::handle)
-                                    .toList(),
-                            new ColumnFamilyDescriptor(ColumnFamily.HISTORY.rocksName(), options),
-                            handle -> new ColumnFamilies.Open(handle, handle.getID(), null, null));
+            ColumnFamilies families = familiesOf(engine, db, options);
             FutureTask<Boolean> applier = new FutureTask<>(() -> apply(db, families));
             db.rival = new Thread(applier);
             db.listed = families.handles();
@@ -61,6 +53,47 @@ class ColumnFamiliesTest {
                 assertThat(isDurable(db, history))
                         .isEqualTo(isDurable(db, engine.handle(ColumnFamily.STATE)));
             }
+        }
+    }
+
+    /// The flush loop compacts the locks itself, and would flush nothing while it waited.
+    @Test
+    void aCompactionDoesNotQueueBehindTheCreationOfTheHistory()
+            throws RocksDBException, InterruptedException, ExecutionException {
+        try (RocksEngine engine = RocksEngine.open(directory, 64 << 20);
+                ColumnFamilyOptions options = new ColumnFamilyOptions();
+                CompactRangeOptions compaction = new CompactRangeOptions();
+                LongCompaction db = new LongCompaction(engine.db())) {
+            ColumnFamilies families = familiesOf(engine, db, options);
+            FutureTask<Boolean> creation = new FutureTask<>(() -> apply(db, families));
+            FutureTask<Boolean> tidying =
+                    new FutureTask<>(() -> {
+                        families.compact(ColumnFamily.LOCK, null, null, compaction);
+                        return families.has(ColumnFamily.HISTORY);
+                    });
+            db.meanwhile = List.of(new Thread(creation), new Thread(tidying));
+
+            families.compact(ColumnFamily.WRITE, KEY, KEY, compaction);
+
+            assertThat(creation.get()).isTrue();
+            families.get(ColumnFamily.HISTORY).handle().close();
+            assertThat(tidying.get()).as("whether it ran after the creation").isFalse();
+        }
+    }
+
+    private ColumnFamilies familiesOf(RocksEngine engine, RocksDB db, ColumnFamilyOptions options) {
+        return new ColumnFamilies(
+                db,
+                new EngineDirectory(directory),
+                Stream.of(ColumnFamily.values()).filter(engine::has).map(engine::handle).toList(),
+                new ColumnFamilyDescriptor(ColumnFamily.HISTORY.rocksName(), options),
+                handle -> new ColumnFamilies.Open(handle, handle.getID(), null, null));
+    }
+
+    private static void runUntilEndedOrWaiting(Thread thread) {
+        thread.start();
+        while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
         }
     }
 
@@ -105,11 +138,29 @@ class ColumnFamiliesTest {
         @Override
         public void flush(FlushOptions options, List<ColumnFamilyHandle> families)
                 throws RocksDBException {
-            rival.start();
-            while (rival.isAlive() && rival.getState() != Thread.State.WAITING) {
-                Thread.onSpinWait();
-            }
+            runUntilEndedOrWaiting(rival);
             super.flush(options, families);
+        }
+    }
+
+    /// An open database that runs other threads, one after another, while it compacts a bounded range.
+    private static final class LongCompaction extends RocksDB {
+        List<Thread> meanwhile;
+
+        LongCompaction(RocksDB open) {
+            super(open.getNativeHandle());
+            disOwnNativeHandle();
+        }
+
+        @Override
+        public void compactRange(
+                ColumnFamilyHandle family,
+                byte[] lower,
+                byte[] upper,
+                CompactRangeOptions options) {
+            if (lower != null) {
+                meanwhile.forEach(ColumnFamiliesTest::runUntilEndedOrWaiting);
+            }
         }
     }
 }
