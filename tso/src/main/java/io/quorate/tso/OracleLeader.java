@@ -132,7 +132,8 @@ final class OracleLeader {
         if (!surelyLeads()) {
             return null;
         }
-        Set<NodeId> nodes = new TreeSet<>(directory.members());
+        // The directory's own list of members follows its map a moment later.
+        Set<NodeId> nodes = new TreeSet<>(directory.map().members());
         nodes.addAll(replica.leaseHolders());
         return List.copyOf(nodes);
     }
