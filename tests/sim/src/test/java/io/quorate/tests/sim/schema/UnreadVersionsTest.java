@@ -210,6 +210,21 @@ final class UnreadVersionsTest {
         assertThat(reader.query(COLUMNS)).isEqualTo("id a b");
     }
 
+    /// The oracle still lists the lease that the node gave up before its restart.
+    @Test
+    void aNodeThatAnsweredAndRestartedFollowsTheNextChange() {
+        Scenario.Connection session = start(2);
+        awaitPoll();
+        session.run("ALTER TABLE t ADD a int");
+        scenario.cluster().losePowerAndRestart(new NodeId(3));
+
+        Promise<String> change = session.start("ALTER TABLE t ALTER a SET NOT NULL");
+
+        assertThat(scenario.within(Duration.ofSeconds(10), change)).isEmpty();
+        assertThat(scenario.connect(3).query("INSERT INTO t VALUES (1, NULL)"))
+                .isEqualTo("ERROR 23502");
+    }
+
     /// No part of the product writes a version in this way.
     @Test
     void aVersionThatBypassedTheLockIsNotOverwritten() {
