@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /// This node's current catalog and its leases on schema versions. No lock is held during a call to another node.
 ///
 /// A lease on a version keeps the second version after it from being committed, so it also covers every later version.
-/// A new catalog is therefore leased as soon as it is installed. The old lease is then transferred to it, unless a commit
-/// is in flight under the old one that the new version would refuse.
+/// A new catalog is therefore leased as soon as it is installed. The old lease is then given up, unless a commit
+/// is in flight under it that the new version would refuse. The oracle learns of that by the next renewal.
 public final class SchemaLeases {
     private static final Logger log = LoggerFactory.getLogger(SchemaLeases.class);
 
