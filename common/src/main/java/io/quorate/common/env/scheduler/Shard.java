@@ -57,7 +57,7 @@ public final class Shard {
     private final AtomicInteger slots = new AtomicInteger();
 
     private final AtomicBoolean isPolling = new AtomicBoolean();
-    private final BooleanSupplier lacksWork = () -> !hasWork();
+    private final BooleanSupplier lacksWork = this::lacksWork;
     private final ReentrantLock pollerLock = new ReentrantLock();
     private volatile @Nullable Poller poller; // written under pollerLock
     private int pollerUsers; // guarded by pollerLock
@@ -191,6 +191,10 @@ public final class Shard {
                 addCarrier();
             }
         }
+    }
+
+    private boolean lacksWork() {
+        return !hasWork();
     }
 
     private boolean hasWork() {
