@@ -1,15 +1,9 @@
 # shellcheck shell=bash disable=SC2154
 # Finds the JVM's ahead-of-time (AOT) cache. Sourced after jvm.sh, with `home` set to the installation.
 
-# The JVM uses no cache whose checksum is wrong.
-aot_flags=(-XX:+VerifySharedSpaces -Xlog:aot=off -Xlog:cds=off)
-
-# A trained method first runs as C1 code without profiling (tier 2), which is much faster than with it (tier 3). These
-# flags keep it there until it has been called 10,000 times and C2's queue is short; by default the JVM stops waiting for
-# the queue after 2,000 calls, or 16,384 iterations of a loop. Methods that were only inlined in training are compiled
-# after 200 calls, not 20,000.
-aot_flags+=(-XX:+UnlockDiagnosticVMOptions -XX:Tier2ProfileDelayFactor=50 -XX:TieredOldPercentage=100000
-  -XX:Tier2BackedgeNotifyFreqLog=18 -XX:Tier0ProfileDelayFactor=1)
+# The JVM uses no cache whose checksum is wrong. Method profiles are neither recorded nor replayed: they speed up the
+# first minute, but warm code then takes over 5 % more CPU time.
+aot_flags=(-XX:+VerifySharedSpaces -Xlog:aot=off -Xlog:cds=off -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
 
 # A cache needs the jars in the order of its training, and the order of lib/* depends on the file system.
 export_class_path() {
