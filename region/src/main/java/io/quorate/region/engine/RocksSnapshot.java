@@ -2,7 +2,6 @@ package io.quorate.region.engine;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineSnapshot;
-import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,17 +22,12 @@ final class RocksSnapshot implements EngineSnapshot {
 
     private static final int DELETED_MAX = 1_000;
 
-    /// The most deleted keys that the search for [AbsentKeys] steps over.
-    private static final int DELETED_AHEAD_MAX = 16;
-
     private final RocksEngine engine;
     private final RocksDB db;
     private final long ingestions;
     private final Snapshot snapshot;
     private final ReadOptions options;
     private final AtomicReference<@Nullable RocksCursor> spare = new AtomicReference<>();
-    private final AbsentKeys absentLocks = new AbsentKeys();
-    private final AbsentKeys absentRecords = new AbsentKeys();
 
     RocksSnapshot(RocksEngine engine, RocksDB db) {
         this.engine = engine;
@@ -51,37 +45,7 @@ final class RocksSnapshot implements EngineSnapshot {
 
     @Override
     public @Nullable ByteSlice get(Family family, ByteSlice key) {
-        ColumnFamily column = ColumnFamily.of(family, key);
-        if (column != ColumnFamily.LOCK && column != ColumnFamily.WRITE) {
-            return engine.get(options, family, key);
-        }
-        AbsentKeys absent = column == ColumnFamily.LOCK ? absentLocks : absentRecords;
-        if (absent.contains(key)) {
-            return null;
-        }
-        // A key may be a view of a whole message, which an idle snapshot must not keep alive.
-        ByteSlice own = ByteSlice.wrap(key.asReadOnlyArray());
-        ByteSlice value = engine.get(options, family, own);
-        if (value == null) {
-            absent.addMiss(own, range -> isEmpty(column, range));
-        }
-        return value;
-    }
-
-    /// Whether a range has no key. False also if it has too many deleted keys to tell.
-    private boolean isEmpty(ColumnFamily column, KeyRange range) {
-        try (RocksCursor cursor =
-                new RocksCursor(
-                        engine,
-                        engine.handle(column),
-                        snapshot,
-                        range.start(),
-                        range.end(),
-                        DELETED_AHEAD_MAX,
-                        RocksCursor::free)) {
-            cursor.seek(range.start());
-            return !cursor.valid() && !cursor.gaveUp();
-        }
+        return engine.get(options, family, key);
     }
 
     /// Neighbours are found by one cursor: it costs a step for each key that exists, and next to nothing
