@@ -11,22 +11,19 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock;
-import io.quorate.tso.internal.LeaseHolders;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// The cluster's metadata as one node sees it.
-final class MetaClient implements ClusterMeta, ClusterClock, LeaseHolders {
+final class MetaClient implements ClusterMeta, ClusterClock {
     private final NodeId node;
     private final NodeDirectory directory;
     private final ClusterNodes membership;
     private final OracleChannel channel;
     private final LockAuthority lockAuthority;
     private final PeerClocks clocks;
-    private final OracleLeader leader;
 
     MetaClient(
             Env env,
@@ -34,9 +31,7 @@ final class MetaClient implements ClusterMeta, ClusterClock, LeaseHolders {
             ClusterNodes membership,
             OracleChannel channel,
             LockAuthority lockAuthority,
-            PeerClocks clocks,
-            OracleLeader leader) {
-        this.leader = leader;
+            PeerClocks clocks) {
         this.clocks = clocks;
         this.node = env.node();
         this.directory = directory;
@@ -96,11 +91,6 @@ final class MetaClient implements ClusterMeta, ClusterClock, LeaseHolders {
             return leases.isEmpty();
         }
         throw unexpected(reply);
-    }
-
-    @Override
-    public @Nullable List<NodeId> possibleLeaseHolders() {
-        return leader.possibleLeaseHolders();
     }
 
     @Override

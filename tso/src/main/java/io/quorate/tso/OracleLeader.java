@@ -28,8 +28,6 @@ import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -90,8 +88,22 @@ final class OracleLeader {
         return switch (request) {
             case TsoRequest.GetTimestamps(int count) -> timestamps(count);
             case TsoRequest.AllocateIds(int count) -> ids(count);
-            case TsoRequest.RenewSchemaLease(NodeId node, long version) ->
-                    renewLease(node, version);
+            case TsoRequest.RenewSchemaLease(NodeId node, long version) -> {
+                TsoReply now = timestamps(1);
+                if (now instanceof TsoReply.Timestamps(Timestamp first, _)) {
+                    aged(first);
+                }
+                yield now instanceof TsoReply.Timestamps(Timestamp first, _)
+                        ? agree(
+                                new MetaCommand.GrantLease(
+                                        node,
+                                        version,
+                                        Timestamp.of(
+                                                first.millis()
+                                                        + Slack.stretchMillis(env, LEASE_MILLIS),
+                                                0)))
+                        : now;
+            }
             case TsoRequest.RaiseMinimumSchemaVersion(long version) -> {
                 TsoReply now = timestamps(1);
                 yield now instanceof TsoReply.Timestamps(Timestamp first, _)
@@ -110,32 +122,6 @@ final class OracleLeader {
             case TsoRequest.ReadClockHistory() -> clockHistory();
             case TsoRequest.AdvancePast(long millis) -> advancePast(millis);
         };
-    }
-
-    /// Refuses a removed node, since schema changes do not wait for its later leases. That check
-    /// follows the grant, so [#possibleLeaseHolders] finds either the member or its lease.
-    private TsoReply renewLease(NodeId node, long version) {
-        TsoReply now = timestamps(1);
-        if (!(now instanceof TsoReply.Timestamps(Timestamp first, _))) {
-            return now;
-        }
-        aged(first);
-        Timestamp until = Timestamp.of(first.millis() + Slack.stretchMillis(env, LEASE_MILLIS), 0);
-        TsoReply reply = agree(new MetaCommand.GrantLease(node, version, until));
-        return reply instanceof TsoReply.LeaseGranted && directory.map().isRemoved(node)
-                ? new TsoReply.LeaseRefused(Long.MAX_VALUE)
-                : reply;
-    }
-
-    /// See [io.quorate.tso.internal.LeaseHolders#possibleLeaseHolders].
-    @Nullable List<NodeId> possibleLeaseHolders() {
-        if (!surelyLeads()) {
-            return null;
-        }
-        // The directory's own list of members follows its map a moment later.
-        Set<NodeId> nodes = new TreeSet<>(directory.map().members());
-        nodes.addAll(replica.leaseHolders());
-        return List.copyOf(nodes);
     }
 
     private TsoReply changeNodes(NodeChange change) {

@@ -68,11 +68,6 @@ final class OracleReplica {
         return life.machine.map();
     }
 
-    /// The nodes that have a schema lease, as of the entries applied here.
-    List<NodeId> leaseHolders() {
-        return life.machine.leaseHolders();
-    }
-
     GroupStatus status() {
         return life.group.status();
     }

@@ -76,8 +76,7 @@ public final class TsoNode {
                         registry,
                         channel,
                         new LockLeases(replica, leader, this::leader),
-                        clocks,
-                        leader);
+                        clocks);
     }
 
     /// Who may lead the oracle: the live nodes that say that they vote in its group, or else anybody.

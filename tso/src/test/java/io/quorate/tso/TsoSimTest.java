@@ -3,14 +3,10 @@ package io.quorate.tso;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
-import io.quorate.raftstore.api.ClusterMap;
-import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
@@ -20,18 +16,12 @@ import io.quorate.testing.Seeds;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.ClusterMeta.SchemaLease;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.LeaseHolders;
-import io.quorate.tso.nodes.NodeChange;
-import io.quorate.tso.rpc.TsoReply;
-import io.quorate.tso.rpc.TsoRequest;
-import io.quorate.tso.rpc.TsoService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -126,36 +116,6 @@ class TsoSimTest {
     }
 
     @Test
-    void onlyTheListedNodesCanHoldASchemaLease() {
-        try (Cluster cluster = new Cluster(3)) {
-            NodeId one = NODES.getFirst();
-            NodeId leased = new NodeId(4);
-            NodeId unleased = new NodeId(5);
-            cluster.renew(one, 4);
-            NodeId leader = cluster.on(one, TsoNode::leader);
-            NodeId follower = NODES.get(leader.value() % NODES.size());
-            assertThat(cluster.holders(follower)).isEmpty();
-            assertThat(cluster.holders(leader)).isEqualTo(NODES);
-
-            for (NodeId node : List.of(leased, unleased)) {
-                NodeRecord record = NodeRecord.of(node, "", "");
-                cluster.change(new NodeChange.Register(record, ClusterMap.ofIds(NODES)));
-            }
-            assertThat(cluster.holders(leader)).endsWith(leased, unleased);
-            assertThat(cluster.ask(new TsoRequest.RenewSchemaLease(leased, 4)))
-                    .isInstanceOf(TsoReply.LeaseGranted.class);
-            for (NodeId node : List.of(leased, unleased)) {
-                cluster.change(new NodeChange.Decommission(node, 3));
-                cluster.change(new NodeChange.Remove(node));
-            }
-
-            assertThat(cluster.holders(leader)).contains(leased).doesNotContain(unleased);
-            assertThat(cluster.ask(new TsoRequest.RenewSchemaLease(unleased, 4)))
-                    .isInstanceOf(TsoReply.LeaseRefused.class);
-        }
-    }
-
-    @Test
     void aMinorityIsToldThatThereIsNoOracle() {
         try (Cluster cluster = new Cluster(5)) {
             cluster.next(NODES.get(0));
@@ -239,33 +199,6 @@ class TsoSimTest {
 
         List<OldLease> raise(NodeId node, long version) {
             return on(node, tso -> tso.meta().raiseMinimumSchemaVersion(version));
-        }
-
-        /// Empty if the node does not know them.
-        List<NodeId> holders(NodeId node) {
-            return on(
-                    node,
-                    tso ->
-                            Objects.requireNonNullElse(
-                                    LeaseHolders.of(tso.meta()).possibleLeaseHolders(), List.of()));
-        }
-
-        void change(NodeChange change) {
-            assertThat(ask(new TsoRequest.ChangeNodes(change)))
-                    .isInstanceOf(TsoReply.NodesChanged.class);
-        }
-
-        /// Sends a request to the leader, in the name of any node.
-        TsoReply ask(TsoRequest request) {
-            NodeId leader = on(NODES.getFirst(), TsoNode::leader);
-            Network network = world.machine(leader).env().network();
-            CallResult<TsoReply> result =
-                    on(
-                            leader,
-                            _ ->
-                                    network.call(
-                                            leader, TsoService.service(), request, 1_000_000_000L));
-            return ((CallResult.Answered<TsoReply>) result).reply();
         }
 
         SchemaLease renew(NodeId node, long version) {

@@ -229,8 +229,7 @@ public final class QuorateNode implements AutoCloseable {
             components.add(
                     new ForeignNodes(machine, raft::clusterHealth, raft.healthModel()),
                     ForeignNodes::close);
-            // Garbage collection must know of this node before it runs a transaction, and schema
-            // changes before it reads a catalog.
+            // Garbage collection must know of this node before it runs a transaction.
             components.start(() -> registry.register(self), registry::close);
             machine.network()
                     .serve(JoinService.JOIN, (_, request) -> JoinService.admit(registry, request));

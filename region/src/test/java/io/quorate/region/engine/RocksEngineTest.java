@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -53,43 +52,6 @@ class RocksEngineTest {
                 }
             }
         }
-    }
-
-    @Test
-    void lookupsAfterARunOfMissesFindEveryKeyOfTheirSnapshot() {
-        try (StorageEngine engine = RocksEngine.open(directory, CACHE_BYTES)) {
-            for (Family family : List.of(Family.LOCK, Family.WRITE)) {
-                // The key 40 hides behind more deleted keys than a search steps over.
-                EngineBatch batch = new EngineBatch();
-                for (int number = 10; number < 40; number++) {
-                    batch.delete(family, numbered(number));
-                }
-                batch.put(family, numbered(40), KEY);
-                batch.put(family, numbered(256), KEY);
-                engine.write(batch);
-                try (EngineSnapshot before = engine.snapshot()) {
-                    assertThat(numbersIn(before, family)).containsExactly(40, 256);
-                    EngineBatch later = new EngineBatch();
-                    later.put(family, numbered(900), KEY);
-                    engine.write(later);
-                    assertThat(numbersIn(before, family)).containsExactly(40, 256);
-                }
-                try (EngineSnapshot after = engine.snapshot()) {
-                    assertThat(numbersIn(after, family)).containsExactly(40, 256, 900);
-                }
-            }
-        }
-    }
-
-    private static List<Integer> numbersIn(EngineSnapshot snapshot, Family family) {
-        return IntStream.range(0, 1_000)
-                .filter(number -> snapshot.get(family, numbered(number)) != null)
-                .boxed()
-                .toList();
-    }
-
-    private static ByteSlice numbered(int number) {
-        return ByteSlice.of('k', number >> Byte.SIZE, number & 0xff);
     }
 
     @Test

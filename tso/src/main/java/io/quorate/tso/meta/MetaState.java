@@ -81,11 +81,6 @@ final class MetaState {
         return map;
     }
 
-    /// The nodes that have a schema lease, even one that has ended.
-    List<NodeId> leaseHolders() {
-        return List.copyOf(leases.keySet());
-    }
-
     long limitMillis() {
         return limitMillis;
     }

@@ -5,7 +5,6 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Disk;
-import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.CommittedEntry;
 import io.quorate.raftstore.api.Membership;
@@ -50,7 +49,6 @@ public final class MetaStateMachine implements StateMachine {
     private volatile long durableIndex;
     private volatile ClockHistory clockHistory = ClockHistory.EMPTY;
     private volatile ClusterMap map = ClusterMap.EMPTY;
-    private volatile List<NodeId> leaseHolders = List.of();
 
     /// When it was last saved, or could not be.
     private long triedIndex;
@@ -107,11 +105,6 @@ public final class MetaStateMachine implements StateMachine {
     /// For any thread.
     public ClusterMap map() {
         return map;
-    }
-
-    /// The nodes that have a schema lease, even one that has ended. For any thread.
-    public List<NodeId> leaseHolders() {
-        return leaseHolders;
     }
 
     @Override
@@ -178,7 +171,6 @@ public final class MetaStateMachine implements StateMachine {
 
     private void publish() {
         clockHistory = state.clockHistory();
-        leaseHolders = state.leaseHolders();
         map = state.map();
         maps.accept(map);
         claims.accept(state.claims());

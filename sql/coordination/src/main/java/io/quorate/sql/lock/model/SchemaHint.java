@@ -10,7 +10,7 @@ import io.quorate.tso.api.Timestamp;
 ///
 /// @param version the newest that a node has reported to have committed
 /// @param uncertainUntil the last timestamp at which a version may have committed without a report
-/// @param everyoneAt no node uses, or ever uses again, a version below this one
+/// @param everyoneAt no node has, or ever gets again, a lease on a version below this one
 public record SchemaHint(long version, Timestamp uncertainUntil, long everyoneAt) {
     public static final SchemaHint NONE = new SchemaHint(0, Timestamp.ZERO, 0);
 

@@ -13,7 +13,6 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.LockAuthority;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.LeaseHolders;
 import io.quorate.tso.internal.OracleContact;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,12 +22,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Tells nodes of a committed schema version. Each installs it and gives up its older leases.
-///
-/// The oracle's leader answers with all nodes that [may hold a lease][LeaseHolders]. If these have
-/// all given up, nobody uses an older version, and each tells the oracle with its next renewal.
-/// Otherwise the oracle has to refuse old leases to the missing nodes. The announcing node then
-/// transfers the leases of those that answered, in one entry of the oracle's log.
+/// Tells nodes of a committed schema version. Each installs it and gives up its older leases, which the announcing node then
+/// transfers for all of them in one entry of the oracle's log.
 ///
 /// A node installs a version only once it has seen a timestamp after its commit. The oracle's
 /// leader draws one without a call, so it is told first, and the other nodes get its timestamp.
@@ -41,9 +36,6 @@ public final class Announcements {
     /// Nodes read a larger change from the catalog's regions.
     private static final long ROWS_BYTES_MAX = 256 << 10;
 
-    /// Stands for the answer of a node that has not answered in time.
-    private static final Answer MISSING = new Answer(false, null, null);
-
     private static final Service<Announcement, Answer> SERVICE =
             new Service<>(
                     "schema-announcement",
@@ -54,7 +46,6 @@ public final class Announcements {
     private final SchemaLeases leases;
     private final TimestampOracle oracle;
     private final ClusterMeta meta;
-    private final LeaseHolders holders;
 
     /// @param rows those in which the version differs from the one before; null if the receiver has to read them
     /// @param commit the version's commit timestamp; null if it is unknown, or before cluster version 6
@@ -67,18 +58,13 @@ public final class Announcements {
 
     /// @param hasGivenUp whether the node has given up its older leases
     /// @param seen its last timestamp of the oracle; null if the announcement had none
-    /// @param holders the nodes that may hold a lease; null without `seen`, or unless it leads the oracle
-    record Answer(
-            boolean hasGivenUp,
-            @Added(1) @Nullable Timestamp seen,
-            @Added(2) @Nullable List<NodeId> holders) {}
+    record Answer(boolean hasGivenUp, @Added(1) @Nullable Timestamp seen) {}
 
     public Announcements(Env env, SchemaLeases leases, TimestampOracle oracle, ClusterMeta meta) {
         this.env = env;
         this.leases = leases;
         this.oracle = oracle;
         this.meta = meta;
-        holders = LeaseHolders.of(meta);
     }
 
     /// Answers the other nodes from now on.
@@ -90,18 +76,14 @@ public final class Announcements {
                         SERVICE,
                         (_, each) -> {
                             noteSeen(each.seen());
-                            return answer(each, install.test(each) && giveUpBelow(each.version()));
+                            boolean hasGivenUp = install.test(each) && giveUpBelow(each.version());
+                            return new Answer(
+                                    hasGivenUp, each.seen() == null ? null : oracle.lastSeen());
                         });
     }
 
-    private Answer answer(Announcement announcement, boolean hasGivenUp) {
-        return announcement.seen() == null
-                ? new Answer(hasGivenUp, null, null)
-                : new Answer(hasGivenUp, oracle.lastSeen(), holders.possibleLeaseHolders());
-    }
-
-    /// Announces a version that this node has committed and installed to all other nodes. Unless all
-    /// answer in time, it transfers its own leases and those of the nodes that did.
+    /// Announces a version that this node has committed and installed to all other nodes. Transfers
+    /// its own leases, and those of the nodes that answer in time.
     public void spread(long version, CatalogEdits edits, Timestamp commit) {
         List<CatalogEdits.Row> rows = edits.bytes() <= ROWS_BYTES_MAX ? edits.rows() : null;
         List<NodeId> nodes = meta.nodes();
@@ -109,7 +91,7 @@ public final class Announcements {
             send(new Announcement(version, rows, null, null), nodes, Map.of());
             return;
         }
-        Map<NodeId, Promise<Answer>> told = Map.of();
+        Map<NodeId, Promise<Boolean>> told = Map.of();
         LockAuthority authority = meta.lockAuthority();
         NodeId leader = authority == null ? null : authority.leader();
         if (authority != null
@@ -119,7 +101,7 @@ public final class Announcements {
             if (leader.equals(env.node())) {
                 drawHere(authority);
             } else {
-                Promise<Answer> answer =
+                Promise<Boolean> answer =
                         startTelling(
                                 leader, new Announcement(version, rows, commit, oracle.lastSeen()));
                 answer.await(env, ANSWER_NANOS);
@@ -135,7 +117,7 @@ public final class Announcements {
         noteSeen(reading == null ? null : reading.time());
     }
 
-    /// Has some nodes read a version that this node has installed, and transfers their leases.
+    /// Has some nodes read a version that this node has installed, and transfers leases as [#spread] does.
     public void remind(long version, Collection<NodeId> nodes) {
         send(new Announcement(version, null, null, null), nodes, Map.of());
     }
@@ -144,51 +126,46 @@ public final class Announcements {
     private void send(
             Announcement announcement,
             Collection<NodeId> nodes,
-            Map<NodeId, Promise<Answer>> told) {
+            Map<NodeId, Promise<Boolean>> told) {
         long deadline = env.clock().nanos() + ANSWER_NANOS;
-        Map<NodeId, Promise<Answer>> answers = new LinkedHashMap<>(told);
+        Map<NodeId, Promise<Boolean>> answers = new LinkedHashMap<>(told);
         for (NodeId node : nodes) {
             if (!node.equals(env.node()) && !told.containsKey(node)) {
                 answers.put(node, startTelling(node, announcement));
             }
         }
-        long version = announcement.version();
-        Map<NodeId, Answer> answered = new LinkedHashMap<>();
-        answered.put(env.node(), answer(announcement, giveUpBelow(version)));
+        List<NodeId> ready = new ArrayList<>();
+        if (giveUpBelow(announcement.version())) {
+            ready.add(env.node());
+        }
         answers.forEach((node, answer) -> {
             answer.await(env, Math.max(0, deadline - env.clock().nanos()));
-            answer.complete(MISSING);
-            answered.put(node, answer.await());
-        });
-        List<NodeId> ready = new ArrayList<>(answered.keySet());
-        ready.removeIf(node -> !answered.getOrDefault(node, MISSING).hasGivenUp());
-        for (Answer answer : answered.values()) {
-            if (answer.holders() != null && ready.containsAll(answer.holders())) {
-                leases.noteEveryoneAt(version);
-                return;
+            answer.complete(false);
+            if (Boolean.TRUE.equals(answer.peek())) {
+                ready.add(node);
             }
-        }
+        });
         if (!ready.isEmpty()) {
-            leases.transfer(ready, version);
+            leases.transfer(ready, announcement.version());
         }
     }
 
-    private Promise<Answer> startTelling(NodeId node, Announcement announcement) {
-        Promise<Answer> answer = new Promise<>();
+    private Promise<Boolean> startTelling(NodeId node, Announcement announcement) {
+        Promise<Boolean> answer = new Promise<>();
         env.tasks().start("announce-schema", () -> tell(node, announcement, answer));
         return answer;
     }
 
-    /// @param answer completed already if the reply comes too late; the node's leases are then transferred here
-    private void tell(NodeId node, Announcement announcement, Promise<Answer> answer) {
-        Answer reply =
-                env.network().call(node, SERVICE, announcement, CALL_NANOS)
-                                instanceof CallResult.Answered<Answer>(Answer given)
-                        ? given
-                        : MISSING;
-        noteSeen(reply.seen());
-        answer.complete(reply);
-        if (reply.hasGivenUp() && !reply.equals(answer.peek())) {
+    /// @param answer whether the node leaves the transfer of its leases to this one; completed already if it is too late
+    private void tell(NodeId node, Announcement announcement, Promise<Boolean> answer) {
+        boolean isLeftHere = false;
+        if (env.network().call(node, SERVICE, announcement, CALL_NANOS)
+                instanceof CallResult.Answered<Answer>(Answer reply)) {
+            noteSeen(reply.seen());
+            isLeftHere = reply.hasGivenUp();
+        }
+        answer.complete(isLeftHere);
+        if (isLeftHere && !Boolean.TRUE.equals(answer.peek())) {
             leases.transfer(List.of(node), announcement.version());
         }
     }

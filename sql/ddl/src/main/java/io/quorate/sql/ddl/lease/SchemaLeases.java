@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /// This node's current catalog and its leases on schema versions. No lock is held during a call to another node.
 ///
 /// A lease on a version keeps the second version after it from being committed, so it also covers every later version.
-/// A new catalog is therefore leased as soon as it is installed. The old lease is then given up, unless a commit
-/// is in flight under it that the new version would refuse. The oracle learns of that by the next renewal.
+/// A new catalog is therefore leased as soon as it is installed. The old lease is then transferred to it, unless a commit
+/// is in flight under the old one that the new version would refuse.
 public final class SchemaLeases {
     private static final Logger log = LoggerFactory.getLogger(SchemaLeases.class);
 
@@ -60,11 +59,8 @@ public final class SchemaLeases {
 
     private volatile @Nullable Catalog current;
 
-    /// No node uses, or ever uses again, a version below this one.
-    private final AtomicLong everyoneAt = new AtomicLong();
-
-    /// The oracle is known to list no lease of this node below this version.
-    private final AtomicLong transferredTo = new AtomicLong();
+    /// No node has, nor ever gets again, a lease on a version below this one.
+    private volatile long everyoneAt;
 
     private volatile Renewal newest = new Renewal(-1, Timestamp.ZERO, 0);
 
@@ -104,8 +100,8 @@ public final class SchemaLeases {
         update(() -> true);
     }
 
-    /// As [#transferOld], but a transfer to `version` itself is left to the caller or to
-    /// [#transferGivenUp]. True if this node has given up its leases below `version`.
+    /// As [#transferOld], but a transfer to `version` itself is left to the caller, who makes it for many nodes at once. True if
+    /// this node has given up its leases below `version`.
     public boolean giveUpBelow(long version) {
         long release;
         boolean isGivenUp;
@@ -120,20 +116,6 @@ public final class SchemaLeases {
             transferTo(release);
         }
         return isGivenUp;
-    }
-
-    /// Tells the oracle of the leases that this node has given up since its last transfer.
-    public void transferGivenUp() {
-        long version;
-        lock.lockAll();
-        try {
-            version = droppedBelow;
-        } finally {
-            lock.unlockAll();
-        }
-        if (version > transferredTo.get()) {
-            transferTo(version);
-        }
     }
 
     /// If commits in flight keep a lease below `version`, waits until the last of them drops it.
@@ -155,25 +137,19 @@ public final class SchemaLeases {
     public void transfer(List<NodeId> nodes, long version) {
         transferTo(
                 version,
-                () -> {
-                    boolean isEveryone =
-                            nodes.equals(List.of(env.node()))
-                                    ? meta.transferSchemaLeases(version)
-                                    : meta.transferSchemaLeases(nodes, version);
-                    if (nodes.contains(env.node())) {
-                        transferredTo.accumulateAndGet(version, Math::max);
-                    }
-                    return isEveryone;
-                });
+                () ->
+                        nodes.equals(List.of(env.node()))
+                                ? meta.transferSchemaLeases(version)
+                                : meta.transferSchemaLeases(nodes, version));
     }
 
-    /// Whether it is known that no node uses, or ever uses again, an older version.
+    /// Whether it is known that no node has, nor ever gets again, a lease below the version.
     public boolean isEveryoneAt(long version) {
-        return version <= everyoneAt.get();
+        return version <= everyoneAt;
     }
 
     public void noteEveryoneAt(long version) {
-        everyoneAt.accumulateAndGet(version, Math::max);
+        everyoneAt = version;
     }
 
     /// False if the version is too old to be leased.
@@ -271,9 +247,9 @@ public final class SchemaLeases {
     private void moveCommits() {
         Catalog now = current;
         if (now != null) {
-            for (Timestamp older : List.copyOf(leases.headMap(now.version()).values())) {
-                leases.merge(now.version(), older, Timestamp::max);
-            }
+            leases.headMap(now.version()).values().stream()
+                    .reduce(Timestamp::max)
+                    .ifPresent(older -> leases.merge(now.version(), older, Timestamp::max));
         }
         Timestamp until = now == null ? null : leases.get(now.version());
         if (now != null && until != null) {

@@ -136,7 +136,7 @@ public final class SchemaManager {
 
     /// The catalog in a transaction's snapshot.
     public Catalog catalogAt(InternalTransaction transaction) {
-        return catalogAt(transaction, catalog());
+        return catalogAt(transaction, leases.current());
     }
 
     /// The catalog at the snapshot of a running transaction.
@@ -160,13 +160,6 @@ public final class SchemaManager {
 
     /// @param known another committed version, so that only the differences are read
     public Catalog catalogAt(InternalTransaction transaction, @Nullable Catalog known) {
-        // A node must first install the newest version. Before its restart it may have told an
-        // announcer that it has given up the snapshot's.
-        catalog();
-        return loadAndInstall(transaction, known);
-    }
-
-    private Catalog loadAndInstall(InternalTransaction transaction, @Nullable Catalog known) {
         Catalog loaded = store.load(transaction, known, () -> readAt(oracle.next()));
         if (installIfNewer(loaded)) {
             leases.transferOld();
@@ -216,7 +209,7 @@ public final class SchemaManager {
         }
     }
 
-    /// Waits until no node uses a version below `version`, which this node or another has committed.
+    /// Waits until no node holds a lease below `version`, which this node or another has committed.
     /// Nodes that do not answer lose their lease by time.
     void awaitEveryoneAt(long version, long timeoutNanos) {
         if (!leases.isEveryoneAt(version)) {
@@ -378,7 +371,7 @@ public final class SchemaManager {
     /// Reads and installs the catalog in the snapshot of a new transaction.
     Newest readNewest(InternalTransaction transaction) {
         Timestamp snapshot = transaction.statement().readTimestamp();
-        return noteNewest(loadAndInstall(transaction, leases.current()), snapshot);
+        return noteNewest(catalogAt(transaction), snapshot);
     }
 
     /// Returns a catalog with all that the earlier holders of a session's locks have committed.
@@ -436,7 +429,6 @@ public final class SchemaManager {
             if (!isRenewed) {
                 leases.renew(loaded.version());
             }
-            leases.transferGivenUp();
         } catch (QuorateException notNow) {
             log.debug("schema lease not renewed reason=\"{}\"", notNow.message());
         }

@@ -227,7 +227,7 @@ public final class SchemaPublisher {
         locks.unlock(VERSION, TableLockMode.EXCLUSIVE);
     }
 
-    /// Waits until no node uses an older version, unless another change has found that out.
+    /// Waits until no node holds a lease below a version, unless another change has found that out.
     void awaitEveryoneAt(long version) {
         if (version <= locks.schemaHint().everyoneAt()) {
             return;

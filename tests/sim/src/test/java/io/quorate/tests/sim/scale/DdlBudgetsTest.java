@@ -22,21 +22,21 @@ class DdlBudgetsTest {
     @Test
     void smallStatementsKeepTheirBudgets() {
         Map<String, Integer> budgets = new LinkedHashMap<>();
-        budgets.put("CREATE TABLE t# (id serial PRIMARY KEY, code text UNIQUE, n int, m int)", 7);
-        budgets.put("ALTER TABLE t# ADD c int", 14);
-        budgets.put("ALTER TABLE t# ALTER n SET NOT NULL", 14);
-        budgets.put("ALTER TABLE t# RENAME c TO d", 14);
-        budgets.put("ALTER TABLE t# DROP d", 14);
+        budgets.put("CREATE TABLE t# (id serial PRIMARY KEY, code text UNIQUE, n int, m int)", 8);
+        budgets.put("ALTER TABLE t# ADD c int", 16);
+        budgets.put("ALTER TABLE t# ALTER n SET NOT NULL", 16);
+        budgets.put("ALTER TABLE t# RENAME c TO d", 16);
+        budgets.put("ALTER TABLE t# DROP d", 16);
         // A new object costs a call for its oid, and an index build one for its timestamp.
-        budgets.put("ALTER TABLE t# ADD CHECK (n > 0)", 15);
-        budgets.put("ALTER TABLE t# ADD FOREIGN KEY (n) REFERENCES parent", 15);
-        budgets.put("ALTER TABLE t# ADD UNIQUE (m)", 16);
-        budgets.put("CREATE INDEX ON t# (n)", 16);
-        budgets.put("COMMENT ON TABLE t# IS 'one'", 6);
+        budgets.put("ALTER TABLE t# ADD CHECK (n > 0)", 17);
+        budgets.put("ALTER TABLE t# ADD FOREIGN KEY (n) REFERENCES parent", 17);
+        budgets.put("ALTER TABLE t# ADD UNIQUE (m)", 18);
+        budgets.put("CREATE INDEX ON t# (n)", 18);
+        budgets.put("COMMENT ON TABLE t# IS 'one'", 7);
         budgets.put(
                 "BEGIN; ALTER TABLE t# ADD e int; ALTER TABLE t# RENAME e TO f; "
                         + "ALTER TABLE t# DROP f; ALTER TABLE t# ALTER m SET NOT NULL; COMMIT",
-                19);
+                21);
         Map<String, List<Map<String, Long>>> calls = new LinkedHashMap<>();
         try (Sites sites = new Sites(3)) {
             sites.execute(

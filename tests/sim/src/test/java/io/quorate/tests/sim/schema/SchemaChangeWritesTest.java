@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// The Raft entries of a migration's statements, on three nodes. A schema version takes one, for its commit.
-/// Ids are logged ahead.
+/// The Raft entries of a migration's statements, on three nodes. A schema version takes one for its commit and one
+/// for all nodes' leases. Ids are logged ahead.
 final class SchemaChangeWritesTest {
     @Test
-    void aVersionCostsNoOracleWrite() {
+    void aVersionCostsOneOracleWrite() {
         Map<String, Long> limits = new LinkedHashMap<>();
         limits.put(
                 "CREATE TABLE t# (id serial PRIMARY KEY, code text UNIQUE, n int CHECK (n > 0), up int)",
-                1L);
-        limits.put("CREATE INDEX ON t# (up)", 2L);
-        limits.put("ALTER TABLE t# ADD FOREIGN KEY (up) REFERENCES t0", 2L);
-        limits.put("COMMENT ON TABLE t# IS 'one'", 1L);
+                2L);
+        limits.put("CREATE INDEX ON t# (up)", 4L);
+        limits.put("ALTER TABLE t# ADD FOREIGN KEY (up) REFERENCES t0", 4L);
+        limits.put("COMMENT ON TABLE t# IS 'one'", 2L);
         Map<String, Long> least = new LinkedHashMap<>();
         try (Scenario scenario = new Scenario()) {
             Scenario.Connection connection = scenario.connect(1);

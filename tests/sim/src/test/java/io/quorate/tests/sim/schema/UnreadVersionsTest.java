@@ -180,7 +180,7 @@ final class UnreadVersionsTest {
     }
 
     @Test
-    void theOracleLearnsOfGivenUpLeasesWithTheNextRenewal() {
+    void theOracleRefusesLeasesOnAReplacedVersion() {
         Scenario.Connection session = start(2);
         awaitPoll();
         session.run("ALTER TABLE t ADD a int");
@@ -195,7 +195,6 @@ final class UnreadVersionsTest {
                 .isEmpty();
     }
 
-    /// The node has answered the last announcements, but has not transferred its lease.
     @Test
     void aChangeWaitsForALeaseHolderThatMissesItsAnnouncement() {
         Scenario.Connection session = start(2);
@@ -210,7 +209,6 @@ final class UnreadVersionsTest {
         assertThat(reader.query(COLUMNS)).isEqualTo("id a b");
     }
 
-    /// The oracle still lists the lease that the node gave up before its restart.
     @Test
     void aNodeThatAnsweredAndRestartedFollowsTheNextChange() {
         Scenario.Connection session = start(2);
