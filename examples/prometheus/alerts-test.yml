@@ -21,6 +21,24 @@ tests:
           - {labels: '{alertname="QuorateNodeDown"}', value: 2}
           - {labels: '{alertname="QuorateMajorityDown"}', value: 1}
 
+  - name: the judgement of health lasts when another node reports it
+    interval: 1m
+    input_series:
+      - {series: 'quorate_server_cluster_health{job="quorate", instance="n1"}', values: 1x9 stale}
+      - {series: 'quorate_server_cluster_health{job="quorate", instance="n2"}', values: _x10 1x55}
+      - {series: 'quorate_server_cluster_spare_nodes_count{job="quorate", instance="n2"}', values: 0x65}
+      - {series: 'quorate_server_cluster_critical_zones_count{job="quorate", instance="n2"}', values: 1x65}
+      - {series: 'quorate_raftstore_members_count{job="quorate", instance="n2"}', values: 1x20 3x45}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity="warning"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterDegraded"}', value: 1}
+      - expr: count(ALERTS{alertstate="firing", alertname=~"QuorateNoSpareNode|QuorateZoneCritical"})
+        eval_time: 62m
+        exp_samples:
+          - {labels: '{}', value: 2}
+
   - name: a disk with a tenth left
     interval: 1m
     input_series:

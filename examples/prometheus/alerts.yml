@@ -60,6 +60,29 @@ groups:
         annotations:
           summary: "{{ $value }} regions are under-replicated"
           description: "Stop no further node until quorate status --check succeeds."
+      # The next three follow the judgement of `quorate status`, which one node reports.
+      - alert: QuorateClusterDegraded
+        expr: max by (job) (quorate_server_cluster_health) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster is not healthy"
+          description: "quorate status says why."
+      - alert: QuorateNoSpareNode
+        expr: min by (job) (quorate_server_cluster_spare_nodes_count) == 0 and max by (job) (quorate_raftstore_members_count) >= 3
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The loss of one more node can stop regions"
+          description: "quorate status names the nodes that must keep running."
+      # Leave this out if the nodes are in two zones, or data stays in one zone, on purpose.
+      - alert: QuorateZoneCritical
+        expr: max by (job) (quorate_server_cluster_critical_zones_count) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The loss of one zone can stop regions"
+          description: "quorate status names the zone. Spread the nodes over three zones or more."
       - alert: QuorateLinkBroken
         expr: quorate_raftstore_broken_links_count > 0
         for: 1m

@@ -18,6 +18,7 @@ public enum ClusterFeature {
     COMPUTED_DATA(6, "a record of the built-ins that computed a table's data"),
     INDEX_RECORDS(6, "an index that records what it holds for each row"),
     HISTORY_ERASURE(6, "erasing history"),
+    REPLICA_SETS(6, "a report of the voters of the groups that a node leads"),
     ROW_MOVES(6, "a deletion that says where its row has moved"),
     TIMED_READ_LOCKS(6, "a lock of a reader for which schema changes wait"),
     LOCK_RELEASES(6, "a report that a transaction has released row locks"),

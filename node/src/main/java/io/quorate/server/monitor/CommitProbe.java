@@ -5,9 +5,9 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.raftstore.internal.ClusterHealth;
-import io.quorate.raftstore.internal.Diagnosis;
+import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -20,13 +20,18 @@ import org.jspecify.annotations.Nullable;
 /// Finds out whether this node can commit, by committing the deletion of a key that never has a value. One probe runs
 /// at a time, and its verdict serves for a second, however many callers ask.
 ///
-/// Slow disks and links extend the timeout, so that a load balancer keeps the nodes of a cluster that is slow
-/// but up. Callers then get the previous verdict instead of waiting.
+/// A load balancer must keep the nodes of a cluster that is slow but up. So the timeout is long while the
+/// [HealthJudgement] finds no failure that could stop a commit, and slow disks and links extend it. Callers
+/// then get the previous verdict instead of waiting.
 final class CommitProbe {
     private static final long TIMEOUT_NANOS = 2_000_000_000L;
+
+    /// The timeout while every group has its majority, so that only load can delay a commit.
+    private static final long BUSY_TIMEOUT_NANOS = 30_000_000_000L;
+
     private static final long VALID_NANOS = 1_000_000_000L;
 
-    /// The longest wait of a caller while commits are known to be slow.
+    /// The longest wait of a caller while commits may be slow.
     private static final long SHORT_WAIT_NANOS = 500_000_000L;
 
     /// For so long a failed probe counts as a known problem, unless another follows.
@@ -55,15 +60,15 @@ final class CommitProbe {
     }
 
     /// Why the node cannot commit; null if it can. Waits at most two seconds.
-    @Nullable String problem(ClusterHealth health) {
-        String problem = awaitProblem(health);
+    @Nullable String problem(HealthJudgement cluster) {
+        String problem = awaitProblem(cluster);
         reported = new Verdict(env.clock().nanos(), problem);
         return problem;
     }
 
     /// As [#problem], but only from the heartbeats and a recent probe. It starts none, and does not wait.
-    @Nullable String knownProblem(ClusterHealth health) {
-        if (new Diagnosis(health).lacksMajority()) {
+    @Nullable String knownProblem(HealthJudgement cluster) {
+        if (cluster.lacksMajority()) {
             return "the node reaches no majority";
         }
         Verdict verdict = reported;
@@ -72,12 +77,9 @@ final class CommitProbe {
                 : null;
     }
 
-    private @Nullable String awaitProblem(ClusterHealth health) {
+    private @Nullable String awaitProblem(HealthJudgement cluster) {
         Attempt attempt = current();
-        long timeoutNanos =
-                new Diagnosis(health).lacksMajority()
-                        ? TIMEOUT_NANOS
-                        : Slack.stretch(env, TIMEOUT_NANOS);
+        long timeoutNanos = timeoutNanos(cluster);
         boolean isSlow = timeoutNanos > TIMEOUT_NANOS;
         long waitNanos = isSlow ? SHORT_WAIT_NANOS : TIMEOUT_NANOS;
         Verdict verdict =
@@ -93,6 +95,16 @@ final class CommitProbe {
         return "a test commit did not finish within "
                 + TimeUnit.NANOSECONDS.toSeconds(timeoutNanos)
                 + " s";
+    }
+
+    private long timeoutNanos(HealthJudgement cluster) {
+        if (cluster.lacksMajority()) {
+            return TIMEOUT_NANOS;
+        }
+        long stretchedNanos = Slack.stretch(env, TIMEOUT_NANOS);
+        return cluster.keepsMajorities()
+                ? Math.max(stretchedNanos, BUSY_TIMEOUT_NANOS)
+                : stretchedNanos;
     }
 
     void close() {
@@ -118,7 +130,11 @@ final class CommitProbe {
             commit();
             problem = null;
         } catch (QuorateException failure) {
-            problem = "a test commit failed: " + failure.message();
+            // Clients have taken the memory for writes: the node is busy, not down.
+            problem =
+                    failure.code() == ErrorCode.OUT_OF_MEMORY
+                            ? null
+                            : "a test commit failed: " + failure.message();
         } finally {
             verdict.complete(new Verdict(env.clock().nanos(), problem));
         }

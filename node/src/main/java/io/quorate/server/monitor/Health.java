@@ -1,103 +1,75 @@
 package io.quorate.server.monitor;
 
+import io.quorate.raftstore.internal.health.HealthJudgement;
+import io.quorate.raftstore.internal.health.HealthReport;
+import io.quorate.raftstore.internal.health.HealthReport.Level;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's health in words.
+/// A [HealthJudgement] in the sentences of the console.
 public record Health(Level level, String headline, List<String> details) {
-    public enum Level {
-        HEALTHY,
-        DEGRADED,
-        UNAVAILABLE
-    }
 
-    /// @param problem why the node that was asked is not ready; null if it is
-    static Health of(int self, List<Overview.Node> nodes, @Nullable String problem) {
-        long live = nodes.stream().filter(node -> node.liveness().equals("live")).count();
+    /// @param problem why the node that was asked cannot commit; null if it can
+    static Health of(
+            int self,
+            HealthJudgement judgement,
+            List<Overview.Node> nodes,
+            @Nullable String problem) {
+        HealthReport report = judgement.report();
+        int live = judgement.live();
         List<String> details = new ArrayList<>();
-        add(details, nodes, node -> node.liveness().equals("unreachable"), "not answering.");
-        for (String state : List.of("starting", "recovering", "draining", "drained", "stopping")) {
-            add(details, nodes, node -> node.liveness().equals(state), state + ".");
+        if (report.level() == Level.HEALTHY) {
+            details.add(
+                    live == 1
+                            ? "The only node is live and commits succeed."
+                            : "All " + live + " nodes are live and commits succeed.");
         }
-        add(
-                details,
-                nodes,
-                node -> node.liveness().equals("dead"),
-                "dead. Lost replicas are rebuilt if another node can take them.");
-        add(
-                details,
-                nodes,
-                node -> node.state().equals("decommissioning"),
-                "being decommissioned.");
-        List<String> faults =
-                nodes.stream().flatMap(node -> node.problems().stream()).distinct().toList();
-        faults.forEach(fault ->
-                details.add(Character.toUpperCase(fault.charAt(0)) + fault.substring(1) + "."));
-        int underReplicated = sum(nodes, Overview.Node::underReplicated);
-        if (underReplicated > 0) {
-            details.add(regionsAre(underReplicated) + " under-replicated.");
+        for (String reason : report.reasons()) {
+            details.add(Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + ".");
         }
-        int unavailable = sum(nodes, Overview.Node::unavailable);
-        if (problem != null) {
-            if (unavailable > 0) {
-                details.add(regionsAre(unavailable) + " unavailable.");
+        for (Overview.Node node : nodes) {
+            if (node.state().equals("decommissioning")) {
+                details.add("Node " + node.id() + " is being decommissioned.");
             }
-            details.add("Not ready: " + problem + ".");
-            if (2 * live <= nodes.size()) {
-                details.add(
-                        "Regions need a majority of their replicas. Restart or reconnect the missing nodes.");
-            }
-            return new Health(Level.UNAVAILABLE, "Node " + self + " cannot commit", details);
         }
-        if (unavailable > 0) {
-            details.add("Statements that need them wait or fail until they have a leader again.");
-            return new Health(Level.UNAVAILABLE, regionsAre(unavailable) + " unavailable", details);
+        if (judgement.underReplicated() > 0) {
+            details.add(regionsAre(judgement.underReplicated()) + " under-replicated.");
         }
-        if (live < nodes.size() || underReplicated > 0 || !faults.isEmpty()) {
-            details.add("Commits succeed, but a further failure may make regions unavailable.");
-            return new Health(
-                    Level.DEGRADED,
-                    live == nodes.size()
-                            ? "The cluster is degraded"
-                            : "%d of %d nodes are live".formatted(live, nodes.size()),
-                    details);
+
+        if (report.level() == Level.UNAVAILABLE) {
+            return unavailable(self, judgement, problem, details);
         }
-        details.addFirst(
-                live == 1
-                        ? "The only node is live and commits succeed."
-                        : "All " + live + " nodes are live and commits succeed.");
-        if (live < 3) {
+        report.survivalPhrases().forEach(phrase -> details.add("The cluster " + phrase + "."));
+        if (nodes.size() < 3) {
             details.add("It takes three nodes to survive the loss of one.");
         }
-        return new Health(Level.HEALTHY, "The cluster is healthy", details);
+        String headline =
+                live == nodes.size()
+                        ? "The cluster is " + report.level().label()
+                        : "%d of %d nodes are live".formatted(live, nodes.size());
+        return new Health(report.level(), headline, details);
     }
 
-    private static int sum(
-            List<Overview.Node> nodes, Function<Overview.Node, @Nullable Integer> figure) {
-        return nodes.stream()
-                .mapToInt(node -> Objects.requireNonNullElse(figure.apply(node), 0))
-                .sum();
+    private static Health unavailable(
+            int self, HealthJudgement judgement, @Nullable String problem, List<String> details) {
+        String headline = "The cluster is unavailable";
+        if (judgement.unavailable() > 0) {
+            details.add(regionsAre(judgement.unavailable()) + " unavailable.");
+            details.add("Statements that need them wait or fail until they have a leader again.");
+        }
+        if (problem != null) {
+            headline = "Node " + self + " cannot commit";
+            details.add("Not ready: " + problem + ".");
+        }
+        if (judgement.lacksMajority()) {
+            details.add(
+                    "Regions need a majority of their replicas. Restart or reconnect the missing nodes.");
+        }
+        return new Health(Level.UNAVAILABLE, headline, details);
     }
 
     private static String regionsAre(int count) {
         return count == 1 ? "1 region is" : count + " regions are";
-    }
-
-    private static void add(
-            List<String> details,
-            List<Overview.Node> nodes,
-            Predicate<Overview.Node> which,
-            String predicate) {
-        List<String> ids = nodes.stream().filter(which).map(node -> "" + node.id()).toList();
-        if (ids.size() == 1) {
-            details.add("Node " + ids.getFirst() + " is " + predicate);
-        } else if (ids.size() > 1) {
-            String allButLast = String.join(", ", ids.subList(0, ids.size() - 1));
-            details.add("Nodes " + allButLast + " and " + ids.getLast() + " are " + predicate);
-        }
     }
 }

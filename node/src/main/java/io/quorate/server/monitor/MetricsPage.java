@@ -30,9 +30,10 @@ public final class MetricsPage {
     public Response render(@Nullable NodeMonitor node, String accept) {
         MetricSnapshots.Builder all = MetricSnapshots.builder();
         process().scrape().forEach(all::metricSnapshot);
-        all.metricSnapshot(readiness(node != null && node.appearsReady()));
+        all.metricSnapshot(gauge(READY, node != null && node.appearsReady() ? 1 : 0));
         if (node != null) {
             node.metrics().forEach(all::metricSnapshot);
+            node.healthGauges().forEach((name, value) -> all.metricSnapshot(gauge(name, value)));
         }
         ExpositionFormatWriter writer = OpenMetricsTextFormatWriter.create();
         if (!writer.accepts(accept)) {
@@ -47,12 +48,13 @@ public final class MetricsPage {
         return Response.of(200, writer.getContentType(), out.toByteArray());
     }
 
-    /// This gauge is not in the node's registry, because it must exist while the node still waits for its cluster.
-    private static GaugeSnapshot readiness(boolean isReady) {
+    /// Makes a gauge that is not in the node's registry: readiness must exist while the node still
+    /// waits for its cluster, and most nodes lack the gauges of the cluster's health.
+    private static GaugeSnapshot gauge(String name, long value) {
         return GaugeSnapshot.builder()
-                .name(READY)
-                .help(MetricHelp.of(READY))
-                .dataPoint(GaugeDataPointSnapshot.builder().value(isReady ? 1 : 0).build())
+                .name(name)
+                .help(MetricHelp.of(name))
+                .dataPoint(GaugeDataPointSnapshot.builder().value((double) value).build())
                 .build();
     }
 

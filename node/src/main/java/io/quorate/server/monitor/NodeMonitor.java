@@ -11,12 +11,15 @@ import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.NodeHealth;
+import io.quorate.raftstore.internal.health.HealthFacts;
+import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.server.monitor.NodeLoad.Second;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.LoginThrottle;
 import io.quorate.sql.internal.NodeHistory;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.ClusterSurvey;
 import io.quorate.txn.api.TransactionManager;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,13 +45,14 @@ public final class NodeMonitor implements AutoCloseable {
     private final BooleanSupplier leadsOracle;
     private final EventWatch events;
     private final CommitProbe probe;
+    private final HealthGauges gauges;
     private final NodeHistory history;
     private final LoginThrottle logins;
     private volatile @Nullable CertificateWatch certificate;
 
     private interface CommitCheck {
         /// Why the node cannot commit; null if it can.
-        @Nullable String problem(ClusterHealth health);
+        @Nullable String problem(HealthJudgement cluster);
     }
 
     public NodeMonitor(
@@ -74,6 +78,7 @@ public final class NodeMonitor implements AutoCloseable {
         env.metrics().gauge("quorate_server_disk_free_bytes", env.disk()::freeBytes);
         env.metrics().gauge("quorate_server_disk_size_bytes", env.disk()::totalBytes);
         probe = new CommitProbe(env, transactions);
+        gauges = new HealthGauges(env, nodes, () -> new HealthJudgement(survey().facts(false)));
         this.history = history;
         env.network().serve(NodeLoad.SERVICE, (_, count) -> ownLoad(count));
         logins = new LoginThrottle(env);
@@ -140,7 +145,8 @@ public final class NodeMonitor implements AutoCloseable {
             return "a restore of this cluster is not finished";
         }
         return servesClients.getAsBoolean()
-                ? commits.problem(nodes.clusterHealth())
+                ? commits.problem(
+                        new HealthJudgement(HealthFacts.ofHeartbeats(nodes.clusterHealth())))
                 : "the node does not accept SQL clients";
     }
 
@@ -158,10 +164,8 @@ public final class NodeMonitor implements AutoCloseable {
         Task probing =
                 env.tasks()
                         .start("overview-probe", () -> problem.set(whyNoCommits(probe::problem)));
-        List<NodeHealth> members =
-                nodes.health().stream()
-                        .filter(health -> health.status().node().isMember())
-                        .toList();
+        ClusterSurvey survey = survey();
+        List<NodeHealth> members = survey.members();
         long newestSecond = history.newestSecond();
         Map<NodeId, NodeLoad> loads =
                 new Broadcast<>(env, NodeLoad.SERVICE, CALL_NANOS)
@@ -171,31 +175,45 @@ public final class NodeMonitor implements AutoCloseable {
                                         .map(health -> health.status().node().id())
                                         .toList(),
                                 Math.clamp(seconds, 1, NodeHistory.SECONDS_MAX));
-        Map<NodeId, ClusterClock.Offsets> clocks = clock == null ? Map.of() : clock.offsets();
-        Diagnosis diagnosis = new Diagnosis(nodes.clusterHealth());
         List<Overview.Node> described = new ArrayList<>();
         for (NodeHealth health : members) {
-            NodeId id = health.status().node().id();
-            described.add(describe(health, diagnosis, loads.get(id), clocks.get(id)));
+            described.add(describe(health, survey, loads.get(health.status().node().id())));
         }
         probing.join();
         int self = env.node().value();
+        HealthJudgement judgement = new HealthJudgement(survey.facts(problem.get() != null));
         return new Overview(
                 self,
-                Health.of(self, described, problem.get()),
+                Health.of(self, judgement, described, problem.get()),
                 described,
-                diagnosis.health().links().stream().map(NodeMonitor::describeLink).toList(),
+                survey.diagnosis().health().links().stream().map(NodeMonitor::describeLink).toList(),
                 points(loads.values(), newestSecond));
     }
 
     @Override
     public void close() {
         probe.close();
+        gauges.close();
         events.close();
     }
 
     MetricSnapshots metrics() {
         return env.metrics().scrape();
+    }
+
+    /// As [HealthGauges#scrape].
+    Map<String, Long> healthGauges() {
+        return gauges.scrape();
+    }
+
+    private ClusterSurvey survey() {
+        List<NodeHealth> answers = nodes.health();
+        return new ClusterSurvey(
+                env.node(),
+                new Diagnosis(nodes.clusterHealth()),
+                answers,
+                clock == null ? Map.of() : clock.offsets(),
+                sql.upgradeProblems());
     }
 
     private NodeLoad ownLoad(int seconds) {
@@ -204,25 +222,16 @@ public final class NodeMonitor implements AutoCloseable {
                 history.latestSeconds(seconds, Second::new));
     }
 
-    private Overview.Node describe(
-            NodeHealth health,
-            Diagnosis diagnosis,
-            @Nullable NodeLoad load,
-            ClusterClock.@Nullable Offsets offsets) {
+    private static Overview.Node describe(
+            NodeHealth health, ClusterSurvey survey, @Nullable NodeLoad load) {
         NodeStatus status = health.status();
         NodeRecord node = status.node();
         boolean answers = health.state().isAnswering();
         NodeHealth.Use use = health.use();
         NodeHealth.Host host = health.host();
-        ClusterHealth.Member member = diagnosis.health().member(node.id());
+        ClusterHealth.Member member = survey.diagnosis().health().member(node.id());
         ClusterHealth.Fault handicap = member == null ? null : member.handicap();
-        List<String> problems = new ArrayList<>(diagnosis.problems(node.id(), host));
-        if (offsets != null) {
-            problems.addAll(offsets.problems());
-        }
-        if (node.id().equals(env.node())) {
-            problems.addAll(sql.upgradeProblems());
-        }
+        ClusterClock.Offsets offsets = survey.clocks().get(node.id());
         return new Overview.Node(
                 node.id().value(),
                 node.address(),
@@ -243,7 +252,7 @@ public final class NodeMonitor implements AutoCloseable {
                 member == null ? null : member.vitals(),
                 member == null ? List.of() : member.faults(),
                 handicap == null ? null : handicap.label(),
-                problems);
+                survey.problemsOf(health));
     }
 
     private static Overview.Link describeLink(ClusterHealth.Link link) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A scrape reports readiness without writing to the cluster.
+/// A scrape reports readiness and health without writing to the cluster.
 @DefaultTier
 final class MetricsPageTest {
     private final MetricsPage page = new MetricsPage();
@@ -40,6 +40,9 @@ final class MetricsPageTest {
                     });
 
             awaitLine(cluster.nodes().getFirst(), "quorate_server_ready 1");
+            awaitLine(cluster.nodes().getFirst(), "quorate_server_cluster_health 0");
+            awaitLine(cluster.nodes().getFirst(), "quorate_server_cluster_spare_nodes_count 1");
+            assertThat(scrape(cluster.nodes().getLast())).doesNotContain("quorate_server_cluster");
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.common.codec.VersionRange;
+import io.quorate.raftstore.internal.health.HealthReport.Level;
 import io.quorate.server.monitor.Health;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,7 +50,7 @@ class NodeLivenessTest {
                         .containsOnly(String.valueOf(VersionRange.SUPPORTED.newest()));
                 await(observer, "liveness", "live", "live", "starting");
                 Health health = first.monitor().overview(1).health();
-                assertThat(health.level()).isEqualTo(Health.Level.DEGRADED);
+                assertThat(health.level()).isEqualTo(Level.DEGRADED);
                 assertThat(health.details()).contains("Node 3 is starting.");
 
                 third.listen(ANY_PORT);
@@ -76,7 +77,7 @@ class NodeLivenessTest {
         third.monitor().watchCertificate(expiry::get);
         await(observer, "problems", "null", "null", "the certificate of node 3 has expired");
         Health health = first.monitor().overview(1).health();
-        assertThat(health.level()).isEqualTo(Health.Level.DEGRADED);
+        assertThat(health.level()).isEqualTo(Level.DEGRADED);
         assertThat(health.details()).contains("The certificate of node 3 has expired.");
 
         expiry.set(Instant.parse("9999-01-01T00:00:00Z"));

@@ -106,7 +106,7 @@ public final class Heartbeats {
         reports.put(env.node(), new Report(monitor.verdict(), peers.contacts()));
         Set<NodeId> up = new TreeSet<>(peers.reached());
         up.addAll(reports.keySet());
-        return Report.combine(directory.members(), up, reports);
+        return Report.combine(directory.members(), up, reports).withFullDisks(fullDisks());
     }
 
     /// As [#view], after each member that this node reaches has tested its links.
@@ -132,7 +132,14 @@ public final class Heartbeats {
         // those were.
         reports.replaceAll((_, report) -> report.without(tested.keySet()));
         reports.putAll(tested);
-        return Report.combine(members, up, reports);
+        return Report.combine(members, up, reports).withFullDisks(fullDisks());
+    }
+
+    private List<NodeId> fullDisks() {
+        return roster().nodes().values().stream()
+                .filter(node -> node.isLive() && !node.stats().hasRoom())
+                .map(node -> node.record().id())
+                .toList();
     }
 
     /// Of the other members that are up.

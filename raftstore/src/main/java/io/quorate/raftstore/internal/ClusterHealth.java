@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// Each node measures itself and its own links. Heartbeats spread the figures, through a third node where a link is down.
 ///
 /// @param foreign the members that run with the data of another cluster
-public record ClusterHealth(SortedMap<NodeId, Member> members, List<Foreign> foreign) {
+/// @param fullDisks the running members that take no new data
+public record ClusterHealth(
+        SortedMap<NodeId, Member> members, List<Foreign> foreign, List<NodeId> fullDisks) {
     public static final ClusterHealth EMPTY = new ClusterHealth(Collections.emptySortedMap());
 
     public ClusterHealth(SortedMap<NodeId, Member> members) {
-        this(members, List.of());
+        this(members, List.of(), List.of());
     }
 
     /// A node of another cluster. Clusters are named by the ids of their bootstraps.
@@ -77,7 +79,11 @@ public record ClusterHealth(SortedMap<NodeId, Member> members, List<Foreign> for
     /// Adds what [ForeignNodes] has last found, except for nodes that have come up since.
     public ClusterHealth withForeign(List<Foreign> found) {
         return new ClusterHealth(
-                members, found.stream().filter(each -> !isUp(each.node())).toList());
+                members, found.stream().filter(each -> !isUp(each.node())).toList(), fullDisks);
+    }
+
+    public ClusterHealth withFullDisks(List<NodeId> nodes) {
+        return new ClusterHealth(members, foreign, nodes);
     }
 
     public @Nullable Member member(NodeId node) {

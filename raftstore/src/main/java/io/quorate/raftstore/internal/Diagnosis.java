@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Describes a [ClusterHealth] in the words that SHOW NODES, the console, readiness checks and errors share.
+/// Describes a [ClusterHealth] in the words that SHOW NODES, the console, readiness checks and errors share. It draws no
+/// conclusion: `HealthJudgement` does.
 public record Diagnosis(ClusterHealth health) {
     private static final int CAUSES_MAX = 6;
 
@@ -40,6 +41,9 @@ public record Diagnosis(ClusterHealth health) {
                 problems.add(
                         name(node) + " keeps pausing (" + vitals.pauseMillis() + " ms per second)");
             }
+        }
+        if (health.fullDisks().contains(node)) {
+            problems.add("the disk of " + name(node) + " is full");
         }
         disconnectedPeers(node).forEach(peer -> problems.add(brokenLink(node, peer)));
         if (host != null && host.isCertificateExpired()) {
@@ -70,11 +74,6 @@ public record Diagnosis(ClusterHealth health) {
                 .skip(peersNeeded - 1)
                 .findFirst()
                 .orElse(null);
-    }
-
-    /// Whether at least half of the members are down, as far as this node can tell.
-    public boolean lacksMajority() {
-        return !health.members().isEmpty() && 2 * down().size() >= health.members().size();
     }
 
     /// The likely causes of a failed request, in one line; empty if nothing is known to be wrong.
@@ -111,7 +110,7 @@ public record Diagnosis(ClusterHealth health) {
         if (!health.foreign().isEmpty()) {
             return "Delete no data directory. Stop the nodes that have started on empty or wrong volumes, and give them their own again.";
         }
-        if (lacksMajority()) {
+        if (!health.members().isEmpty() && 2 * down().size() >= health.members().size()) {
             return "This node reaches no majority. Try another node, and restart or reconnect the missing ones."
                     + " If a majority is lost for good, see `quorate recover`.";
         }

@@ -3,6 +3,7 @@ package io.quorate.raftstore.internal;
 import io.quorate.common.codec.Added;
 import io.quorate.common.codec.OneByte;
 import io.quorate.raftstore.api.NodeStatus;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// @param underReplicated the groups that it leads with too few voters that are up to date; null if it did not say
 /// @param unavailable the groups of which it holds a replica and that no node leads with a majority. Each group counts for
 ///     one node only, so the figures can be summed. Null if it did not say, like `use` and `host`
+/// @param led the groups that it leads; null if it did not say, as before cluster version 6
 public record NodeHealth(
         NodeStatus status,
         State state,
         @Nullable Integer underReplicated,
         @Nullable Integer unavailable,
         @Nullable Use use,
-        @Nullable Host host) {
+        @Nullable Host host,
+        @Nullable List<ReplicaSet> led) {
     /// The node's process and machine.
     ///
     /// @param release as `quorate --version` prints it
@@ -73,6 +76,6 @@ public record NodeHealth(
                     case UNREACHABLE -> State.UNREACHABLE;
                     case DEAD -> State.DEAD;
                 };
-        return new NodeHealth(status, state, null, null, null, null);
+        return new NodeHealth(status, state, null, null, null, null, null);
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
+import io.quorate.raftstore.internal.ReplicaSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,13 @@ final class HealthWire {
                     "store-health",
                     Codecs.versioned(1, Question.class),
                     Codecs.versioned(1, Answer.class));
+
+    /// As [#HEALTH], and also describes the groups that the node leads. From cluster version 6 on.
+    static final Network.Service<Question, Described> REPLICA_SETS =
+            new Network.Service<>(
+                    "store-replica-sets",
+                    Codecs.versioned(1, Question.class),
+                    Codecs.versioned(1, Described.class));
 
     private static final Codec<List<GroupId>> GROUPS =
             Codecs.versioned(1, Codecs.list(GroupId.class));
@@ -44,4 +52,7 @@ final class HealthWire {
             NodeHealth.Use use,
             List<GroupId> leaderless,
             NodeHealth.@Nullable Host host) {}
+
+    /// @param led the groups that the node leads; null stands for the reply of [#HEALTH]
+    record Described(@Nullable List<ReplicaSet> led, Answer answer) {}
 }

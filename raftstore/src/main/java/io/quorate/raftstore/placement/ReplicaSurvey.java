@@ -4,6 +4,7 @@ import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.event.Events;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
@@ -15,14 +16,18 @@ import io.quorate.raftstore.health.HealthMonitor;
 import io.quorate.raftstore.internal.ClusterHealth.Fault;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
+import io.quorate.raftstore.internal.ReplicaSet;
 import io.quorate.raftstore.placement.HealthWire.Answer;
+import io.quorate.raftstore.placement.HealthWire.Described;
 import io.quorate.raftstore.placement.HealthWire.Question;
 import io.quorate.raftstore.placement.report.Usage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -100,6 +105,7 @@ final class ReplicaSurvey {
         env.metrics().gauge("quorate_raftstore_under_replicated_groups", () -> underReplicated);
         env.metrics().gauge("quorate_raftstore_unavailable_groups", () -> leaderless);
         env.network().serve(HealthWire.HEALTH, this::answer);
+        env.network().serve(HealthWire.REPLICA_SETS, this::describe);
         env.network().serve(HealthWire.LED, (_, groups) -> ledHere(groups));
         env.network().serve(HealthWire.EXPECTED_VOTES, (_, node) -> groupsCountingOn(node));
     }
@@ -129,14 +135,15 @@ final class ReplicaSurvey {
     /// Asks every member whose heartbeats arrive, so that one that has just exited shows at once.
     private List<NodeHealth> askMembers() {
         List<NodeStatus> members = nodes.get();
-        Map<NodeId, Answer> answers = ask(members, new Question(true), STATE_TIMEOUT_NANOS);
+        Map<NodeId, Described> answers = askForState(members);
         Set<GroupId> uncounted = unavailableGroups(answers);
         List<NodeId> stalled = monitor.view().nodesWith(Fault.STALLED_DISK);
         List<NodeHealth> health = new ArrayList<>();
         for (NodeStatus member : members) {
-            Answer answer = answers.get(member.node().id());
+            Described described = answers.get(member.node().id());
             boolean isStalled = stalled.contains(member.node().id());
-            if (answer != null) {
+            if (described != null) {
+                Answer answer = described.answer();
                 int count = 0;
                 for (GroupId group : answer.leaderless()) {
                     count += uncounted.remove(group) ? 1 : 0;
@@ -148,13 +155,15 @@ final class ReplicaSurvey {
                                 answer.underReplicated(),
                                 count,
                                 answer.use(),
-                                answer.host()));
+                                answer.host(),
+                                described.led()));
             } else {
                 health.add(
                         isAsked(member)
                                 ? new NodeHealth(
                                         member,
                                         isStalled ? State.STALLED : State.UNREACHABLE,
+                                        null,
                                         null,
                                         null,
                                         null,
@@ -165,10 +174,26 @@ final class ReplicaSurvey {
         return health;
     }
 
+    private Map<NodeId, Described> askForState(List<NodeStatus> members) {
+        Question question = new Question(true);
+        if (ClusterFeature.REPLICA_SETS.isActive(env)) {
+            return new Broadcast<>(
+                            env,
+                            HealthWire.REPLICA_SETS,
+                            STATE_TIMEOUT_NANOS,
+                            own -> describe(env.node(), own))
+                    .ask(askedAmong(members), question);
+        }
+        Map<NodeId, Described> answers = new TreeMap<>();
+        ask(members, question, STATE_TIMEOUT_NANOS)
+                .forEach((node, answer) -> answers.put(node, new Described(null, answer)));
+        return answers;
+    }
+
     /// A replica that is starting or cut off knows no leader although there is one, so the other nodes are asked.
-    private Set<GroupId> unavailableGroups(Map<NodeId, Answer> answers) {
+    private Set<GroupId> unavailableGroups(Map<NodeId, Described> answers) {
         Set<GroupId> groups = new TreeSet<>();
-        answers.values().forEach(answer -> groups.addAll(answer.leaderless()));
+        answers.values().forEach(each -> groups.addAll(each.answer().leaderless()));
         if (!groups.isEmpty()) {
             List<GroupId> doubted = List.copyOf(groups);
             new Broadcast<>(env, HealthWire.LED, LAG_TIMEOUT_NANOS, this::ledHere)
@@ -244,7 +269,7 @@ final class ReplicaSurvey {
             Events.info(env, "storage", "all replicas are rebuilt");
         }
         if (++rounds % ROUNDS_PER_COUNT == 0) {
-            countUnderReplicated(store.progress());
+            countUnderReplicated(ledSets(store.progress()));
             findLeaderless();
         }
     }
@@ -270,6 +295,10 @@ final class ReplicaSurvey {
     }
 
     private Answer answer(NodeId caller, Question question) {
+        return describe(caller, question).answer();
+    }
+
+    private Described describe(NodeId caller, Question question) {
         State state = store.serving();
         // A stall is told by heartbeats: a caller of 0.3.0 does not know that state.
         if (state == State.LIVE
@@ -289,13 +318,35 @@ final class ReplicaSurvey {
         Usage own = usage.get();
         NodeHealth.Use use =
                 own == null ? new NodeHealth.Use(0, 0) : new NodeHealth.Use(own.cpu(), own.disk());
-        return new Answer(
-                state,
-                countUnderReplicated(replicas),
-                callerLags,
-                use,
-                findLeaderless(),
-                store.host());
+        List<ReplicaSet> led = ledSets(replicas);
+        return new Described(
+                led,
+                new Answer(
+                        state,
+                        countUnderReplicated(led),
+                        callerLags,
+                        use,
+                        findLeaderless(),
+                        store.host()));
+    }
+
+    private static List<ReplicaSet> ledSets(List<ReplicaProgress> replicas) {
+        Map<ReplicaSet, Integer> counts = new LinkedHashMap<>();
+        for (ReplicaProgress replica : replicas) {
+            if (replica.isLeading()) {
+                counts.merge(
+                        new ReplicaSet(
+                                replica.voters().stream().sorted().toList(),
+                                replica.upToDate().stream().sorted().toList(),
+                                1),
+                        1,
+                        Integer::sum);
+            }
+        }
+        List<ReplicaSet> sets = new ArrayList<>();
+        counts.forEach(
+                (one, groups) -> sets.add(new ReplicaSet(one.voters(), one.upToDate(), groups)));
+        return sets;
     }
 
     /// The number of nodes that the cluster should have. A decommission leaves enough, but a recovery removes all and starts
@@ -305,15 +356,13 @@ final class ReplicaSurvey {
         return Math.max(map.nodesIn(NodeRecord.State.ACTIVE).size(), (int) former);
     }
 
-    private int countUnderReplicated(List<ReplicaProgress> replicas) {
+    private int countUnderReplicated(List<ReplicaSet> led) {
         int wanted = Math.min(config.replicas(), intendedSize(directory.map()));
-        int count = 0;
-        for (ReplicaProgress replica : replicas) {
-            if (replica.isLeading()
-                    && replica.upToDate().size() < Math.max(wanted, replica.voters().size())) {
-                count++;
-            }
-        }
+        int count =
+                led.stream()
+                        .filter(set -> set.isUnderReplicated(wanted))
+                        .mapToInt(ReplicaSet::groups)
+                        .sum();
         underReplicated = count;
         return count;
     }
@@ -390,12 +439,14 @@ final class ReplicaSurvey {
     /// Calls the members in parallel.
     private Map<NodeId, Answer> ask(
             List<NodeStatus> members, Question question, long timeoutNanos) {
-        List<NodeId> asked =
-                members.stream()
-                        .filter(ReplicaSurvey::isAsked)
-                        .map(member -> member.node().id())
-                        .toList();
         return new Broadcast<>(env, HealthWire.HEALTH, timeoutNanos, own -> answer(env.node(), own))
-                .ask(asked, question);
+                .ask(askedAmong(members), question);
+    }
+
+    private static List<NodeId> askedAmong(List<NodeStatus> members) {
+        return members.stream()
+                .filter(ReplicaSurvey::isAsked)
+                .map(member -> member.node().id())
+                .toList();
     }
 }

@@ -2,7 +2,13 @@ package io.quorate.server.status;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.server.monitor.Health.Level;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.raftstore.internal.NodeHealth.State;
+import io.quorate.raftstore.internal.health.HealthFacts;
+import io.quorate.raftstore.internal.health.HealthJudgement;
+import io.quorate.raftstore.internal.health.HealthReport;
+import io.quorate.raftstore.internal.health.HealthReport.Level;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -12,21 +18,73 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The result of SHOW NODES, and what it says of the cluster. An older release has fewer columns.
+/// The results of SHOW NODES and SHOW HEALTH. An older release has fewer columns.
 ///
 /// @param nodes each by column name, in the order of the columns
-public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
+public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthReport health) {
     private static final String CLUSTER_VERSION = "cluster_version";
     private static final String UPGRADE_HELD = "upgrade_held";
     private static final String PROBLEMS = "problems";
     private static final String BYTES = "_bytes";
     private static final int NARROW_COLUMNS = 8;
-    private static final Set<String> FAILED = Set.of("unreachable", "dead", "stalled");
 
     public static ClusterStatus read(Connection connection) throws SQLException {
+        // In this order, the table of a cluster that has just become healthy shows it so.
+        HealthReport health = readHealth(connection);
+        List<Map<String, @Nullable Object>> nodes = readNodes(connection);
+        return health == null ? ofNodes(nodes) : new ClusterStatus(nodes, health);
+    }
+
+    /// Judges the rows of a node that has no SHOW HEALTH. They name no full disk and no replicas.
+    static ClusterStatus ofNodes(List<Map<String, @Nullable Object>> nodes) {
+        List<HealthFacts.Member> members = new ArrayList<>();
+        for (Map<String, @Nullable Object> row : nodes) {
+            if (row.get("liveness") instanceof String liveness) {
+                members.add(
+                        new HealthFacts.Member(
+                                new NodeId(count(row, "node")),
+                                text("zone", row.get("zone")),
+                                State.valueOf(liveness.toUpperCase(Locale.ROOT)),
+                                false,
+                                items(row.get("broken_links"), ",").stream()
+                                        .map(peer -> new NodeId(Integer.parseInt(peer)))
+                                        .toList(),
+                                count(row, "under_replicated"),
+                                count(row, "unavailable"),
+                                null,
+                                items(row.get(PROBLEMS), "; ")));
+            }
+        }
+        return new ClusterStatus(
+                nodes, new HealthJudgement(new HealthFacts(members, false)).report());
+    }
+
+    /// Returns null if the node runs 0.5.0 or earlier, and so takes HEALTH for an unknown setting.
+    private static @Nullable HealthReport readHealth(Connection connection) throws SQLException {
+        List<HealthReport.Row> all = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SHOW HEALTH")) {
+            while (rows.next()) {
+                all.add(
+                        new HealthReport.Row(
+                                rows.getString("topic"),
+                                rows.getString("subject"),
+                                rows.getString("verdict"),
+                                rows.getString("detail")));
+            }
+        } catch (SQLException failure) {
+            if (ErrorCode.UNDEFINED_OBJECT.sqlState().equals(failure.getSQLState())) {
+                return null;
+            }
+            throw failure;
+        }
+        return HealthReport.ofRows(all);
+    }
+
+    private static List<Map<String, @Nullable Object>> readNodes(Connection connection)
+            throws SQLException {
         List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SHOW NODES")) {
@@ -38,21 +96,14 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
                 nodes.add(node);
             }
         }
-        return new ClusterStatus(nodes);
+        return nodes;
     }
 
     public Level level() {
-        List<String> members = liveness();
-        long failed = members.stream().filter(FAILED::contains).count();
-        if (sum("unavailable") > 0 || 2 * failed >= members.size()) {
-            return Level.UNAVAILABLE;
-        }
-        return live() < members.size() || sum("under_replicated") > 0 || !problems().isEmpty()
-                ? Level.DEGRADED
-                : Level.HEALTHY;
+        return health.level();
     }
 
-    /// Slow disks, pauses, broken links and expired certificates, each once.
+    /// Slow and full disks, pauses, broken links and expired certificates, each once.
     public List<String> problems() {
         return nodes.stream()
                 .flatMap(row -> items(row.get(PROBLEMS), "; ").stream())
@@ -72,34 +123,12 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
 
     /// Why stopping the node could make regions unavailable; null if nothing says so.
     public @Nullable String riskOfStopping(int node) {
-        for (Map<String, @Nullable Object> row : nodes) {
-            if (row.get("node") instanceof Integer id
-                    && id != node
-                    && row.get("liveness") instanceof String liveness
-                    && !liveness.equals("live")) {
-                return "node " + id + " is " + liveness;
-            }
-        }
-        // Any two of the remaining nodes may hold the other replicas of a region.
-        for (Map<String, @Nullable Object> row : nodes) {
-            for (String peer : items(row.get("broken_links"), ",")) {
-                if (row.get("node") instanceof Integer id
-                        && id != node
-                        && Integer.parseInt(peer) != node) {
-                    return "the link between nodes " + id + " and " + peer + " is broken";
-                }
-            }
-        }
-        if (liveness().size() == 2 && get(node, "liveness") != null) {
-            return "the other node alone is no majority";
-        }
-        long lacking = sum("under_replicated") + sum("unavailable");
-        return lacking == 0 ? null : "regions lack replicas that are up to date (" + lacking + ")";
+        return health.riskOfStopping(node);
     }
 
     public String json() throws JsonProcessingException {
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
-        all.put("health", label());
+        all.put("health", level().label());
         all.put("members", liveness().size());
         all.put("live", live());
         all.put("under_replicated", sum("under_replicated"));
@@ -107,11 +136,15 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
         all.put(CLUSTER_VERSION, nodes.getFirst().get(CLUSTER_VERSION));
         all.put(UPGRADE_HELD, isUpgradeHeld());
         all.put(PROBLEMS, problems());
+        all.put("reasons", health.reasons());
+        all.put("spare_nodes", health.spareNodes());
+        all.put("node_losses", bySubject(health.nodeLosses()));
+        all.put("zone_losses", bySubject(health.zoneLosses()));
         all.put("nodes", nodes);
         return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(all);
     }
 
-    /// A table, and a line of summary.
+    /// A table, the losses that the cluster survives, and a line of summary.
     public List<String> lines() {
         return lines(nodes.getFirst().keySet());
     }
@@ -141,6 +174,9 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
         }
         List<String> lines = new ArrayList<>();
         table.forEach(line -> lines.add(line.toString().stripTrailing()));
+        if (level() != Level.UNAVAILABLE) {
+            lines.addAll(health.survivalPhrases());
+        }
         lines.add(
                 "%d of %d members live, cluster version %s"
                         .formatted(
@@ -151,22 +187,18 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
         return lines;
     }
 
-    /// A line of summary, and one for each problem.
+    /// A line of summary, and one for each reason why the cluster is not healthy.
     public String verdict() {
-        String summary =
-                "the cluster is %s: %d of %d members live, %d under-replicated and %d unavailable regions"
-                        .formatted(
-                                label(),
-                                live(),
-                                liveness().size(),
-                                sum("under_replicated"),
-                                sum("unavailable"));
-        List<String> lines = new ArrayList<>(List.of(summary));
-        lines.addAll(problems());
-        if (liveness().size() < 3 && sum("under_replicated") > 0) {
-            lines.add("three replicas need three nodes: add nodes with `quorate node --join`");
-        }
+        List<String> lines = new ArrayList<>();
+        lines.add("the cluster is " + level().label() + ": " + health.summary());
+        lines.addAll(health.reasons());
         return String.join("\n  ", lines);
+    }
+
+    private static Map<String, String> bySubject(List<HealthReport.Loss> losses) {
+        Map<String, String> verdicts = new LinkedHashMap<>();
+        losses.forEach(loss -> verdicts.put(loss.subject(), loss.survival().label()));
+        return verdicts;
     }
 
     private static List<String> items(@Nullable Object value, String separator) {
@@ -185,10 +217,6 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
                 .anyMatch(row -> row.get(UPGRADE_HELD) instanceof Boolean isHeld && isHeld);
     }
 
-    private String label() {
-        return level().name().toLowerCase(Locale.ROOT);
-    }
-
     /// Of each member. Joining and removed nodes have none.
     private List<String> liveness() {
         List<String> states = new ArrayList<>();
@@ -205,8 +233,10 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
     }
 
     private long sum(String column) {
-        return nodes.stream()
-                .mapToLong(row -> row.get(column) instanceof Integer count ? count : 0)
-                .sum();
+        return nodes.stream().mapToLong(row -> count(row, column)).sum();
+    }
+
+    private static int count(Map<String, @Nullable Object> row, String column) {
+        return row.get(column) instanceof Integer count ? count : 0;
     }
 }

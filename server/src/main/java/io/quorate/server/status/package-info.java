@@ -1,4 +1,4 @@
-/// The verdict and the output of `quorate status`.
+/// What `quorate status` and `quorate drain` read from a node, and the output of `quorate status`.
 @NullMarked
 package io.quorate.server.status;
 

@@ -2,7 +2,8 @@ package io.quorate.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.monitor.Health.Level;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.quorate.raftstore.internal.health.HealthReport.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/// The rows of a node that has no SHOW HEALTH get the same judgement.
 class ClusterStatusTest {
     @Test
     void theWorstFactDecides() {
@@ -22,12 +24,12 @@ class ClusterStatusTest {
 
         ClusterStatus status = of("live", "live", "live");
         status.nodes().get(1).put("under_replicated", 2);
-        assertThat(status.level()).isEqualTo(Level.DEGRADED);
+        assertThat(reread(status).level()).isEqualTo(Level.DEGRADED);
         status.nodes().get(2).put("unavailable", 1);
-        assertThat(status.verdict())
+        assertThat(reread(status).verdict())
                 .isEqualTo(
                         "the cluster is unavailable: 3 of 3 members live, 2 under-replicated and 1 unavailable regions");
-        assertThat(status.lines()).hasSize(5).endsWith("3 of 3 members live, cluster version 2");
+        assertThat(reread(status).lines()).hasSize(5).endsWith("3 of 3 members live, cluster version 2");
     }
 
     @Test
@@ -38,7 +40,7 @@ class ClusterStatusTest {
                 .isEqualTo("node 2 is draining");
         ClusterStatus status = of("live", "live", "live");
         status.nodes().get(0).put("under_replicated", 1);
-        assertThat(status.riskOfStopping(3)).contains("lack replicas");
+        assertThat(reread(status).riskOfStopping(3)).contains("lack replicas");
     }
 
     @Test
@@ -48,12 +50,31 @@ class ClusterStatusTest {
         String disk = "the disk of node 3 is slow (700 ms per sync)";
         status.nodes().get(1).putAll(Map.of("broken_links", "3", "problems", link));
         status.nodes().get(2).putAll(Map.of("broken_links", "2", "problems", disk + "; " + link));
+        status = reread(status);
 
         assertThat(status.level()).isEqualTo(Level.DEGRADED);
         assertThat(status.verdict()).containsOnlyOnce(link).contains(disk);
         assertThat(status.riskOfStopping(1)).isEqualTo(link);
         assertThat(status.riskOfStopping(2)).isNull();
         assertThat(status.riskOfStopping(3)).isNull();
+    }
+
+    @Test
+    void theLossesComeBetweenTheTableAndItsSummary() throws JsonProcessingException {
+        ClusterStatus status = of("live", "live", "live");
+        status.nodes().forEach(row -> row.put("zone", "a"));
+        status.nodes().getLast().put("zone", "b");
+        assertThat(reread(status).lines())
+                .endsWith(
+                        "survives the loss of: any one node, zone b",
+                        "does not survive the loss of: zone a",
+                        "3 of 3 members live, cluster version 2");
+        assertThat(reread(status).json())
+                .contains("\"spare_nodes\" : 1", "\"a\" : \"not survived\"");
+    }
+
+    private static ClusterStatus reread(ClusterStatus changed) {
+        return ClusterStatus.ofNodes(changed.nodes());
     }
 
     /// With only the columns that every release has.
@@ -66,6 +87,6 @@ class ClusterStatusTest {
             node.put("cluster_version", 2);
             nodes.add(node);
         }
-        return new ClusterStatus(nodes);
+        return ClusterStatus.ofNodes(nodes);
     }
 }

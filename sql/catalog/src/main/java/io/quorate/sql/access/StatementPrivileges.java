@@ -103,12 +103,8 @@ public final class StatementPrivileges {
             case SessionStatement.ShowJobs _, SessionStatement.CancelJob _ -> {
                 // Checked for each job.
             }
-            case SessionStatement.ShowNodes _ -> {
-                if (!principal.hasPrivilegesOf(RoleDirectory.MONITOR)) {
-                    throw superuserOnly("run SHOW NODES")
-                            .withHint("Members of pg_monitor may, too.");
-                }
-            }
+            case SessionStatement.ShowNodes _ -> requireMonitor(principal, "run SHOW NODES");
+            case SessionStatement.ShowHealth _ -> requireMonitor(principal, "run SHOW HEALTH");
             // The bounds of regions are values of rows.
             case SessionStatement.ShowRegions show -> {
                 QualifiedName table = show.table();
@@ -606,6 +602,12 @@ public final class StatementPrivileges {
 
     private static QualifiedName nameOf(Name name) {
         return new QualifiedName(List.of(name.text()), name.position());
+    }
+
+    private static void requireMonitor(Principal principal, String action) {
+        if (!principal.hasPrivilegesOf(RoleDirectory.MONITOR)) {
+            throw superuserOnly(action).withHint("Members of pg_monitor may, too.");
+        }
     }
 
     private static QuorateException superuserOnly(String action) {

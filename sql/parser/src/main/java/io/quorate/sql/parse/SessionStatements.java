@@ -150,6 +150,7 @@ final class SessionStatements {
         String name = settingNameOrAll();
         return switch (name) {
             case "nodes" -> new SessionStatement.ShowNodes(position);
+            case "health" -> new SessionStatement.ShowHealth(position);
             case "jobs" -> new SessionStatement.ShowJobs(position);
             default -> new SessionStatement.Show(name, position);
         };

@@ -320,6 +320,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
                 || utility instanceof UtilityStatement.CloseCursor
                 || utility instanceof UtilityStatement.Deallocate
                 || utility instanceof SessionStatement.ShowNodes
+                || utility instanceof SessionStatement.ShowHealth
                 || utility instanceof SessionStatement.ShowJobs
                 || utility instanceof SessionStatement.Show;
     }

@@ -11,6 +11,8 @@ import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.NodeHealth;
+import io.quorate.raftstore.internal.health.HealthJudgement;
+import io.quorate.raftstore.internal.health.HealthReport;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.ddl.legacy.ComputedDataUpgrade;
 import io.quorate.sql.ddl.region.TableReplicas;
@@ -26,6 +28,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.ClusterSurvey;
 import io.quorate.tso.internal.ClusterUpgrade;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +37,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// SHOW NODES and ALTER NODE.
+/// SHOW NODES, SHOW HEALTH and ALTER NODE.
 final class NodeStatements {
     static final List<OutputColumn> COLUMNS =
             List.of(
@@ -67,6 +70,13 @@ final class NodeStatements {
                     OutputColumn.computed("avoided_for", SqlType.TEXT),
                     OutputColumn.computed("problems", SqlType.TEXT));
 
+    static final List<OutputColumn> HEALTH_COLUMNS =
+            List.of(
+                    OutputColumn.computed("topic", SqlType.TEXT),
+                    OutputColumn.computed("subject", SqlType.TEXT),
+                    OutputColumn.computed("verdict", SqlType.TEXT),
+                    OutputColumn.computed("detail", SqlType.TEXT));
+
     private static final long CALL_NANOS = 10_000_000_000L;
 
     private final Env env;
@@ -87,16 +97,37 @@ final class NodeStatements {
     }
 
     /// Tests the links first, so that a script sees one that has just broken. Also works without a majority.
-    UtilityResult show() {
+    private ClusterSurvey survey() {
         ClusterNodes membership = membership();
-        Diagnosis diagnosis = new Diagnosis(membership.probeHealth());
-        long version = membership.map().version();
         ClusterClock clock = ClusterClock.of(meta);
-        Map<NodeId, ClusterClock.Offsets> clocks = clock == null ? Map.of() : clock.offsets();
+        return new ClusterSurvey(
+                env.node(),
+                new Diagnosis(membership.probeHealth()),
+                membership.health(),
+                clock == null ? Map.of() : clock.offsets(),
+                ComputedDataUpgrade.problemsIn(schemas.leases().current()));
+    }
+
+    UtilityResult showHealth() {
+        HealthJudgement judgement = new HealthJudgement(survey().facts(false));
+        Cancellation.check();
         List<@Nullable Object[]> rows = new ArrayList<>();
-        List<NodeHealth> nodes = membership.health();
-        Set<NodeId> holders = upgradeHolders(nodes);
-        for (NodeHealth health : nodes) {
+        for (HealthReport.Row row : judgement.report().rows()) {
+            rows.add(
+                    new @Nullable Object[] {
+                        row.topic(), row.subject(), row.verdict(), row.detail()
+                    });
+        }
+        return new UtilityResult.Rows(rows, "SHOW");
+    }
+
+    UtilityResult show() {
+        ClusterSurvey survey = survey();
+        Diagnosis diagnosis = survey.diagnosis();
+        long version = membership().map().version();
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        Set<NodeId> holders = upgradeHolders(survey.nodes());
+        for (NodeHealth health : survey.nodes()) {
             NodeStatus status = health.status();
             NodeRecord node = status.node();
             boolean answers = health.state().isAnswering();
@@ -104,7 +135,7 @@ final class NodeStatements {
             Integer unavailable = health.unavailable();
             NodeHealth.Use use = health.use();
             NodeHealth.Host host = health.host();
-            ClusterClock.Offsets offsets = clocks.get(node.id());
+            ClusterClock.Offsets offsets = survey.clocks().get(node.id());
             ClusterHealth.Member member = diagnosis.health().member(node.id());
             ClusterHealth.Vitals vitals = member == null ? null : member.vitals();
             ClusterHealth.Fault handicap = member == null ? null : member.handicap();
@@ -113,13 +144,7 @@ final class NodeStatements {
                     diagnosis.disconnectedPeers(node.id()).stream()
                             .map(peer -> String.valueOf(peer.value()))
                             .toList();
-            List<String> problems = new ArrayList<>(diagnosis.problems(node.id(), host));
-            if (offsets != null) {
-                problems.addAll(offsets.problems());
-            }
-            if (node.id().equals(env.node())) {
-                problems.addAll(ComputedDataUpgrade.problemsIn(schemas.leases().current()));
-            }
+            List<String> problems = survey.problemsOf(health);
             rows.add(
                     new @Nullable Object[] {
                         (long) node.id().value(),

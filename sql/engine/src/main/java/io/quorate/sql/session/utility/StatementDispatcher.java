@@ -222,6 +222,7 @@ public final class StatementDispatcher implements ClientStatements {
             case UtilityStatement.CheckReplicas _ -> MaintenanceStatements.CHECK_COLUMNS;
             case SessionStatement.Show show -> settings.showColumns(show.name());
             case SessionStatement.ShowNodes _ -> NodeStatements.COLUMNS;
+            case SessionStatement.ShowHealth _ -> NodeStatements.HEALTH_COLUMNS;
             case SessionStatement.ShowJobs _ -> JobStatements.COLUMNS;
             case UtilityStatement.Explain explain ->
                     List.of(OutputColumn.computed("QUERY PLAN", Explanations.typeOf(explain)));
@@ -376,6 +377,7 @@ public final class StatementDispatcher implements ClientStatements {
             case UtilityStatement.Compact compact -> done(maintenance().compact(compact));
             case SessionStatement.ShowRegions show -> showRegions(show.table());
             case SessionStatement.ShowNodes _ -> nodes.show();
+            case SessionStatement.ShowHealth _ -> nodes.showHealth();
             case SessionStatement.ShowJobs _ ->
                     JobStatements.show(services.tools().jobs().registry(), session.principal());
             case SessionStatement.CancelJob cancel ->

@@ -34,6 +34,9 @@ public sealed interface SessionStatement extends Statement {
     /// `SHOW NODES`: Quorate's own.
     record ShowNodes(int position) implements SessionStatement {}
 
+    /// `SHOW HEALTH`: Quorate's own.
+    record ShowHealth(int position) implements SessionStatement {}
+
     /// `SHOW JOBS`: Quorate's own.
     record ShowJobs(int position) implements SessionStatement {}
 

@@ -87,6 +87,7 @@ final class DrainTest {
                     .containsPattern("\"memory_bytes\" : [1-9]")
                     .containsPattern("\"disk_free_bytes\" : [1-9]");
             assertThat(quorate(2, "status").status()).as("without --check").isZero();
+            assertThat(quorate(2, "status", "--check", "--wait=1").status()).isEqualTo(3);
             assertThat(quorate(1, "drain", "3").status()).as("a second node").isEqualTo(1);
 
             run(1, "ALTER NODE 2 DRAIN CONNECTION TIMEOUT 0 TRANSACTION TIMEOUT 500");
@@ -151,6 +152,9 @@ final class DrainTest {
         assertFails("25001", () -> run(1, "BEGIN", "ALTER NODE 1 DRAIN"));
         assertFails("42501", () -> run(1, "SET ROLE pg_monitor", "ALTER NODE 1 DRAIN"));
         assertThat(quorate(1, "drain", "1", "--delay=-1").status()).isEqualTo(1);
+        assertThat(quorate(1, "status", "--wait=1m").status()).isEqualTo(2);
+        assertThat(quorate(1, "status", "--check", "--wait=soon").status()).isEqualTo(2);
+        assertFails("42501", () -> run(1, "SET ROLE pg_read_all_data", "SHOW HEALTH"));
         awaitHealthy();
     }
 
@@ -285,8 +289,9 @@ final class DrainTest {
         assertThat(drain.status()).as(drain.output()).isZero();
     }
 
-    private void awaitHealthy() throws Exception {
-        await("the cluster is healthy", () -> quorate(1, "status", "--check").status() == 0);
+    private void awaitHealthy() {
+        Result status = quorate(1, "status", "--check", "--wait=90s");
+        assertThat(status.status()).as(status.output()).isZero();
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {

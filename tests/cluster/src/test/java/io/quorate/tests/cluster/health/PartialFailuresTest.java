@@ -3,8 +3,8 @@ package io.quorate.tests.cluster.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.raftstore.internal.health.HealthReport.Level;
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.server.monitor.Health.Level;
 import io.quorate.server.status.ClusterStatus;
 import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
