@@ -186,7 +186,9 @@ public final class NodeMonitor implements AutoCloseable {
                 self,
                 Health.of(self, judgement, described, problem.get()),
                 described,
-                survey.diagnosis().health().links().stream().map(NodeMonitor::describeLink).toList(),
+                survey.diagnosis().health().links().stream()
+                        .map(NodeMonitor::describeLink)
+                        .toList(),
                 points(loads.values(), newestSecond));
     }
 

@@ -29,7 +29,9 @@ class ClusterStatusTest {
         assertThat(reread(status).verdict())
                 .isEqualTo(
                         "the cluster is unavailable: 3 of 3 members live, 2 under-replicated and 1 unavailable regions");
-        assertThat(reread(status).lines()).hasSize(5).endsWith("3 of 3 members live, cluster version 2");
+        assertThat(reread(status).lines())
+                .hasSize(5)
+                .endsWith("3 of 3 members live, cluster version 2");
     }
 
     @Test

@@ -51,7 +51,8 @@ public record ClusterSurvey(
     private HealthFacts.Member factsOf(NodeHealth node) {
         NodeRecord member = node.status().node();
         NodeId id = member.id();
-        // Until heartbeats miss a silent node, its groups are neither led by another nor leaderless.
+        // Until heartbeats miss a silent node, its groups are neither led by another nor
+        // leaderless.
         boolean mayLead = node.status().liveness() == Liveness.LIVE || diagnosis.health().isUp(id);
         return new HealthFacts.Member(
                 id,

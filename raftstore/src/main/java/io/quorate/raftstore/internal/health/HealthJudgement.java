@@ -195,7 +195,10 @@ public final class HealthJudgement {
         List<NodeId> full = ids(member -> member.isDiskFull() && !lost.contains(member.id()));
         return full.isEmpty()
                 ? consequence
-                : consequence + ", because the disk of node " + full.getFirst().value() + " is full";
+                : consequence
+                        + ", because the disk of node "
+                        + full.getFirst().value()
+                        + " is full";
     }
 
     private int spareNodes(List<Loss> nodeLosses) {
@@ -219,14 +222,19 @@ public final class HealthJudgement {
 
     /// Counts the described groups that cannot commit without these nodes.
     private int stoppedWithout(Set<NodeId> gone) {
-        return sets.stream().filter(set -> !canCommit(set, gone)).mapToInt(ReplicaSet::groups).sum();
+        return sets.stream()
+                .filter(set -> !canCommit(set, gone))
+                .mapToInt(ReplicaSet::groups)
+                .sum();
     }
 
     private boolean canCommit(ReplicaSet set, Set<NodeId> gone) {
         List<Member> working = working(set, gone);
         for (Member leader : working) {
             long reached =
-                    working.stream().filter(each -> !leader.disconnected().contains(each.id())).count();
+                    working.stream()
+                            .filter(each -> !leader.disconnected().contains(each.id()))
+                            .count();
             if (reached >= majorityOf(set.voters().size())) {
                 return true;
             }

@@ -101,7 +101,10 @@ class HealthJudgementTest {
         List.of(5, 6).forEach(node -> scene.states.put(node, State.DEAD));
         assertThat(scene.report().spareNodes()).isOne();
         scene.states.put(7, State.DEAD);
-        assertThat(scene.report().survivalPhrases()).singleElement().asString().startsWith("may not");
+        assertThat(scene.report().survivalPhrases())
+                .singleElement()
+                .asString()
+                .startsWith("may not");
     }
 
     @Test

@@ -28,7 +28,8 @@ import picocli.CommandLine.TypeConversionException;
 /// `quorate status`: SHOW NODES and SHOW HEALTH, and on request the cluster's health as the exit status.
 @Command(
         name = "status",
-        description = "Lists the nodes of a running cluster, and says whether it is healthy and which losses it survives.",
+        description =
+                "Lists the nodes of a running cluster, and says whether it is healthy and which losses it survives.",
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {
             "0:a node answered; with --check, the cluster is healthy",

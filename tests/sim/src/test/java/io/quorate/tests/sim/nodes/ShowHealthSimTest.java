@@ -31,13 +31,15 @@ final class ShowHealthSimTest extends SqlOnNodes {
                         zone loss zone1 not survived 2 regions could not commit
                         node stop 1 safe null
                         node stop 2 safe null
-                        node stop 3 safe null""");
+                        node stop 3 safe null\
+                        """);
 
         SimDisk disk = world.machine(new NodeId(2)).disk();
         disk.limitBytes(disk.usedBytes() * 11 / 10);
         awaitRow("the disk of node 2 is full");
         run(1, "INSERT INTO t VALUES (0)");
-        awaitRow("node stop 3 unsafe 2 regions could not commit, because the disk of node 2 is full");
+        awaitRow(
+                "node stop 3 unsafe 2 regions could not commit, because the disk of node 2 is full");
         assertThat(health()).contains("health null degraded", "node stop 2 safe");
         assertThat(sql(3, "SHOW NODES")).contains("the disk of node 2 is full");
 
