@@ -38,6 +38,7 @@ import io.quorate.raftstore.internal.HealthModel;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.Proposal;
 import io.quorate.raftstore.internal.RegionPlacement;
+import io.quorate.raftstore.internal.ReplicaPolicies;
 import io.quorate.raftstore.liveness.LivenessLoop;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.log.LogBatch;
@@ -398,15 +399,23 @@ public final class RaftStore implements Closeable {
         place(NodeDirectory.inMemory(env.node(), nodes), wanted, () -> null, _ -> {});
     }
 
-    /// From now on this store takes part in repairing and balancing the groups of the cluster. Once.
+    /// As [#place(NodeDirectory, PlacementConfig, Consumer)], with a policy for the numbers of replicas. It applies unless
+    /// [#regionPlacement] follows rules.
     ///
     /// @param policy gives null while it is unknown; then no group is made smaller
-    /// @param drained told, possibly more than once, of a decommissioning node that holds nothing any more; may block
     public void place(
             NodeDirectory directory,
             PlacementConfig wanted,
             Supplier<@Nullable ReplicaPolicy> policy,
             Consumer<NodeId> drained) {
+        regionPlacement.fallBackOn(new ReplicaPolicies(policy)::rules);
+        place(directory, wanted, drained);
+    }
+
+    /// From now on this store takes part in repairing and balancing the groups of the cluster. Once.
+    ///
+    /// @param drained told, possibly more than once, of a decommissioning node that holds nothing any more; may block
+    public void place(NodeDirectory directory, PlacementConfig wanted, Consumer<NodeId> drained) {
         Check.that(placement == null, "placement is started once");
         cluster = directory::map;
         placement =
@@ -416,7 +425,6 @@ public final class RaftStore implements Closeable {
                         monitor,
                         directory,
                         wanted,
-                        policy,
                         regionPlacement,
                         drained);
         components.onStop(placement::stop);
@@ -431,6 +439,13 @@ public final class RaftStore implements Closeable {
     public List<NodeStatus> nodes() {
         PlacementLoop placing = placement;
         return placing == null ? List.of() : placing.nodes();
+    }
+
+    /// Returns the groups that this store leads and whose replicas break their placement rule, each with a description. Asks no
+    /// other node. Empty before [#place]. Not a stable API.
+    public Map<GroupId, String> unmetRules() {
+        PlacementLoop placing = placement;
+        return placing == null ? Map.of() : placing.unmetRules();
     }
 
     /// Whether a node is up and has the space for replicas that no group needs for repair. False before [#place].

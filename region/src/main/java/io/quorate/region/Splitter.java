@@ -129,10 +129,14 @@ final class Splitter {
         if (replica == null || group == null || !replica.isLeading()) {
             return false;
         }
+        KeyRange range = replica.descriptor().range();
+        KeySpan keys = new KeySpan(range.start(), range.end());
         NodeId target =
                 ScatterTargets.choose(
                         groups.nodes(),
-                        groups::takesSpareReplicas,
+                        node ->
+                                groups.takesSpareReplicas(node.id())
+                                        && groups.regionPlacement().admits(keys, node.zone()),
                         group.status().members(),
                         env.node(),
                         env.random());

@@ -265,7 +265,7 @@ public final class QuorateNode implements AutoCloseable {
         Latency statements = env.metrics().latency("quorate_sql_statement_seconds");
         raft.reportStatements(() -> Arrays.stream(statements.counts()).sum());
         raft.regionPlacement().follow(sql::placementRules);
-        raft.place(directory, placement, sql::replicaPolicy, registry::drained);
+        raft.place(directory, placement, registry::drained);
     }
 
     /// Starts the SQL engine, and the work of the lower layers that needs its catalog.

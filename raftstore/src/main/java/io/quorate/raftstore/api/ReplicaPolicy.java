@@ -3,7 +3,7 @@ package io.quorate.raftstore.api;
 import java.util.Comparator;
 import java.util.List;
 
-/// The keys that need more replicas than [PlacementConfig#replicas].
+/// The keys that need more replicas than [PlacementConfig#replicas]. Placement translates it into its own rules, which also have zones.
 ///
 /// @param rules their spans do not overlap
 public record ReplicaPolicy(List<Rule> rules) {

@@ -1,64 +1,161 @@
 package io.quorate.raftstore.internal;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.KeySpan;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Which keys stay together, and in which zones they are led. Immutable, and compared by identity.
+/// Which keys stay together, and the [PlacementRule] of every key. Immutable, and compared by identity.
 public final class PlacementRules {
-    public static final PlacementRules NONE = new PlacementRules(List.of(), null, List.of());
+    public static final PlacementRules NONE = of(List.of());
 
     private final List<Colocation> colocations;
-    private final @Nullable String clusterZone;
-    private final List<ZoneRule> zones;
-    private final Set<String> ruleZones;
+    private final PlacementRule cluster;
+    private final NavigableMap<ByteSlice, PlacementRule> borders = new TreeMap<>();
+    private final List<KeySpan> vacant;
+    private final List<PlacementRule> distinct;
 
     /// Of all groups, in key order.
     private final List<KeySpan> members = new ArrayList<>();
 
-    public record ZoneRule(KeySpan keys, String zone) {}
-
     /// @param colocations no two have a key in common
-    /// @param clusterZone the preferred zone of the oracle and of all keys without a rule; null for none
-    /// @param zones their spans do not overlap
+    /// @param cluster the rule of the keys before the first border. The oracle has its zones
+    /// @param borders the keys at which the rule changes, each with the rule from there on
+    /// @param vacant disjoint spans, in key order, whose data may have had another rule: that of a dropped table
     public PlacementRules(
-            List<Colocation> colocations, @Nullable String clusterZone, List<ZoneRule> zones) {
+            List<Colocation> colocations,
+            PlacementRule cluster,
+            Map<ByteSlice, PlacementRule> borders,
+            List<KeySpan> vacant) {
         this.colocations = List.copyOf(colocations);
-        this.clusterZone = clusterZone;
-        this.zones =
-                zones.stream().sorted(Comparator.comparing(rule -> rule.keys().start())).toList();
-        ruleZones = zones.stream().map(ZoneRule::zone).collect(Collectors.toUnmodifiableSet());
+        this.cluster = cluster;
+        this.vacant = List.copyOf(vacant);
+        PlacementRule previous = cluster;
+        for (Map.Entry<ByteSlice, PlacementRule> border : new TreeMap<>(borders).entrySet()) {
+            if (!border.getValue().equals(previous)) {
+                previous = border.getValue();
+                this.borders.put(border.getKey(), previous);
+            }
+        }
+        distinct =
+                Stream.concat(Stream.of(cluster), this.borders.values().stream())
+                        .distinct()
+                        .toList();
         colocations.forEach(colocation -> members.addAll(colocation.members()));
         members.sort(Comparator.comparing(KeySpan::start));
+    }
+
+    /// Returns rules that only keep keys together.
+    public static PlacementRules of(List<Colocation> colocations) {
+        return new PlacementRules(colocations, PlacementRule.DEFAULT, Map.of(), List.of());
     }
 
     public List<Colocation> colocations() {
         return colocations;
     }
 
-    public @Nullable String clusterZone() {
-        return clusterZone;
+    public PlacementRule cluster() {
+        return cluster;
     }
 
-    /// In key order.
-    public List<ZoneRule> zones() {
-        return zones;
+    /// Returns each rule that some key has, once.
+    public List<PlacementRule> distinct() {
+        return distinct;
     }
 
-    /// The zones that [#zones] name.
-    public Set<String> ruleZones() {
-        return ruleZones;
+    /// Returns the most replicas that any rule asks for.
+    public int replicasMax() {
+        return distinct.stream().mapToInt(PlacementRule::replicas).max().orElseThrow();
     }
 
-    /// The rules that apply to any of these keys, in key order.
-    public List<ZoneRule> zonesOf(KeySpan keys) {
-        return overlapping(zones, ZoneRule::keys, keys);
+    public PlacementRule ruleAt(ByteSlice key) {
+        Map.Entry<ByteSlice, PlacementRule> border = borders.floorEntry(key);
+        return border == null ? cluster : border.getValue();
+    }
+
+    /// Returns the keys after the first of a span at which the rule changes, each with the rule from there on.
+    public NavigableMap<ByteSlice, PlacementRule> bordersIn(KeySpan keys) {
+        ByteSlice end = keys.end();
+        return Collections.unmodifiableNavigableMap(
+                end == null
+                        ? borders.tailMap(keys.start(), false)
+                        : borders.subMap(keys.start(), false, end, false));
+    }
+
+    /// Returns the rule of a group: the zones of its first key, and the most replicas that any of its keys ask for.
+    ///
+    /// @param keys null for the oracle, which every key needs
+    public PlacementRule ruleOf(@Nullable KeySpan keys) {
+        if (keys == null) {
+            return cluster.withReplicas(replicasMax());
+        }
+        PlacementRule first = ruleAt(keys.start());
+        int replicas = first.replicas();
+        for (PlacementRule rule : bordersIn(keys).values()) {
+            replicas = Math.max(replicas, rule.replicas());
+        }
+        return first.withReplicas(replicas);
+    }
+
+    /// Whether the rules of all these keys let a node in this zone hold a replica.
+    public boolean admits(KeySpan keys, String zone) {
+        return rulesOf(keys).allMatch(rule -> rule.admits(zone));
+    }
+
+    /// Describes the first rule that a group with these replicas [breaks][PlacementRule#violationBy]; null if it meets all.
+    ///
+    /// @param keys null for the oracle
+    public @Nullable String violationBy(
+            @Nullable KeySpan keys, List<NodeId> holders, ClusterMap map) {
+        if (keys == null) {
+            return ruleOf(null).violationBy(holders, map);
+        }
+        return isVacant(keys)
+                ? null
+                : rulesOf(keys)
+                        .flatMap(rule -> Stream.ofNullable(rule.violationBy(holders, map)))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    private Stream<PlacementRule> rulesOf(KeySpan keys) {
+        return Stream.concat(Stream.of(ruleAt(keys.start())), bordersIn(keys).values().stream());
+    }
+
+    /// Whether zones matter to the placement of any key.
+    public boolean hasZones() {
+        return !vacant.isEmpty()
+                || distinct.stream()
+                        .anyMatch(rule -> rule.isConfined() || rule.leaderZone() != null);
+    }
+
+    /// Whether all these keys lie in one vacant span.
+    public boolean isVacant(KeySpan keys) {
+        List<KeySpan> touched = overlapping(vacant, span -> span, keys);
+        if (touched.size() != 1) {
+            return false;
+        }
+        ByteSlice end = touched.getFirst().end();
+        return touched.getFirst().start().compareTo(keys.start()) <= 0
+                && (end == null || !keys.endsAfter(end));
+    }
+
+    /// Whether other rules have the same content.
+    public boolean areLike(PlacementRules other) {
+        return colocations.equals(other.colocations)
+                && cluster.equals(other.cluster)
+                && borders.equals(other.borders)
+                && vacant.equals(other.vacant);
     }
 
     /// Whether any of these keys belongs to a co-location group.

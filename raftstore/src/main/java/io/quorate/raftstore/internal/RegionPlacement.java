@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Connects a store's placement with the layers above it, which start later: the rules come from the catalog, and splits and
 /// merges from the regions. For any thread.
 public final class RegionPlacement {
-    private volatile Supplier<@Nullable PlacementRules> source = () -> PlacementRules.NONE;
+    private volatile @Nullable Supplier<@Nullable PlacementRules> source;
+    private volatile Supplier<PlacementRules> fallback = () -> PlacementRules.NONE;
     private volatile @Nullable PlacementRules last;
     private volatile PlacedRegions regions = PlacedRegions.NONE;
     private volatile Leading leading = new Leading(false, Set.of());
@@ -24,6 +25,11 @@ public final class RegionPlacement {
     public void follow(Supplier<@Nullable PlacementRules> rules) {
         source = rules;
         last = null;
+    }
+
+    /// Sets the rules that hold unless there are others to [#follow].
+    public void fallBackOn(Supplier<PlacementRules> rules) {
+        fallback = rules;
     }
 
     public void attach(PlacedRegions placed) {
@@ -41,7 +47,8 @@ public final class RegionPlacement {
 
     /// The last rules that were known; null if there were none.
     public @Nullable PlacementRules rules() {
-        PlacementRules current = source.get();
+        Supplier<@Nullable PlacementRules> followed = source;
+        PlacementRules current = followed == null ? fallback.get() : followed.get();
         if (current != null) {
             last = current;
         }
@@ -50,6 +57,12 @@ public final class RegionPlacement {
 
     public PlacedRegions regions() {
         return regions;
+    }
+
+    /// Whether a node in this zone is known to be allowed a replica of these keys.
+    public boolean admits(KeySpan keys, String zone) {
+        PlacementRules current = rules();
+        return current != null && current.admits(keys, zone);
     }
 
     /// Whether any of these keys may belong to a co-location group.

@@ -7,7 +7,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.ClusterHealth.Fault;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.RegionPlacement;
@@ -25,7 +24,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +52,6 @@ final class Coordinator {
 
     private final Env env;
     private final PlacementConfig config;
-    private final Supplier<@Nullable ReplicaPolicy> policy;
     private final RegionPlacement regions;
     private final Consumer<NodeId> drained;
     private final TreeMap<NodeId, Integer> drainedRounds = new TreeMap<>();
@@ -72,10 +69,7 @@ final class Coordinator {
 
     /// What a plan depends on, as far as that is known without reports.
     private record Inputs(
-            List<NodeInputs> nodes,
-            @Nullable ReplicaPolicy policy,
-            @Nullable PlacementRules rules,
-            Home.@Nullable Goal goal) {}
+            List<NodeInputs> nodes, @Nullable PlacementRules rules, Home.@Nullable Goal goal) {}
 
     /// @param isIdleGuest whether it is not the home, and leads groups that are all idle
     private record NodeInputs(
@@ -107,14 +101,9 @@ final class Coordinator {
     }
 
     Coordinator(
-            Env env,
-            PlacementConfig config,
-            Supplier<@Nullable ReplicaPolicy> policy,
-            RegionPlacement regions,
-            Consumer<NodeId> drained) {
+            Env env, PlacementConfig config, RegionPlacement regions, Consumer<NodeId> drained) {
         this.env = env;
         this.config = config;
-        this.policy = policy;
         this.regions = regions;
         this.drained = drained;
         home = new Home(env.node());
@@ -137,7 +126,6 @@ final class Coordinator {
                         roster.nodes().values().stream()
                                 .map(node -> NodeInputs.of(node, goal))
                                 .toList(),
-                        policy.get(),
                         rules,
                         goal);
         boolean maySpread = rounds % ROUNDS_PER_SPREAD == 0;
@@ -168,7 +156,6 @@ final class Coordinator {
                         roster,
                         callAll(PlacementWire.REPORT, live),
                         config,
-                        inputs.policy(),
                         inputs.rules(),
                         regions.regions().limits(),
                         inputs.goal(),

@@ -16,7 +16,6 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ProposeResult;
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.health.HealthMonitor;
 import io.quorate.raftstore.health.Heartbeats;
 import io.quorate.raftstore.internal.ClusterHealth.Fault;
@@ -72,6 +71,7 @@ public final class PlacementLoop {
     private final Env env;
     private final Store store;
     private final RegionPlacement regions;
+    private final Supplier<ClusterMap> cluster;
     private final Heartbeats heartbeats;
     private final ReplicaSurvey survey;
     private final LoadMeter meter = new LoadMeter();
@@ -135,12 +135,12 @@ public final class PlacementLoop {
             HealthMonitor monitor,
             NodeDirectory directory,
             PlacementConfig config,
-            Supplier<@Nullable ReplicaPolicy> policy,
             RegionPlacement regions,
             Consumer<NodeId> drained) {
         this.env = env;
         this.store = store;
         this.regions = regions;
+        cluster = directory::map;
         pins = new Pins(env, store::group);
         changedGroups = store.changes().reader();
         requestedGroups = store.requests().reader();
@@ -159,6 +159,7 @@ public final class PlacementLoop {
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
         env.metrics().gauge("quorate_raftstore_voting_replicas_count", this::countVoting);
         env.metrics().gauge("quorate_raftstore_cpu_percent", this::cpuPercent);
+        env.metrics().gauge("quorate_raftstore_misplaced_groups", () -> unmetRules().size());
         env.network().serve(PlacementWire.REPORT, (_, _) -> report());
         env.network()
                 .serve(
@@ -167,7 +168,7 @@ public final class PlacementLoop {
                             operators.forEach(this::execute);
                             return true;
                         });
-        Coordinator coordinator = new Coordinator(env, config, policy, regions, drained);
+        Coordinator coordinator = new Coordinator(env, config, regions, drained);
         loop =
                 new Periodic(env, "placement", Option.STARTS_AT_ONCE)
                         .followedBy("clocks", monitor::compareClocks)
@@ -192,6 +193,27 @@ public final class PlacementLoop {
                                 node.stats().load(),
                                 node.stats().votesInOracle()))
                 .toList();
+    }
+
+    /// As [io.quorate.raftstore.RaftStore#unmetRules].
+    public Map<GroupId, String> unmetRules() {
+        PlacementRules rules = regions.rules();
+        if (rules == null
+                || rules.distinct().stream()
+                        .noneMatch(rule -> rule.isConfined() || rule.replicas() > 0)) {
+            return Map.of();
+        }
+        ClusterMap map = cluster.get();
+        Map<GroupId, String> unmet = new LinkedHashMap<>();
+        for (LocalGroup group : store.groups()) {
+            GroupStatus status = group.status();
+            String violation =
+                    status.leading() ? rules.violationBy(group.keys(), status.voters(), map) : null;
+            if (violation != null) {
+                unmet.put(group.id(), violation);
+            }
+        }
+        return unmet;
     }
 
     private int cpuPercent() {
@@ -325,8 +347,7 @@ public final class PlacementLoop {
         }
         PlacementRules rules = regions.rules();
         return rules != null
-                && (self.zone().equals(rules.clusterZone())
-                        || rules.ruleZones().contains(self.zone()));
+                && rules.distinct().stream().anyMatch(rule -> rule.prefers(self.zone()));
     }
 
     /// Offers all leaders, pinned ones too, to voters that are better off. The scheduler is not asked: it may not reach this

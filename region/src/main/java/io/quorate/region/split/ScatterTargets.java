@@ -3,7 +3,9 @@ package io.quorate.region.split;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RandomSource;
 import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.ZonePaths;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +19,7 @@ public final class ScatterTargets {
     /// the members are changing. The choice is random, because the counts are a moment old and other loads choose too.
     public static @Nullable NodeId choose(
             List<NodeStatus> nodes,
-            Predicate<NodeId> takesReplicas,
+            Predicate<NodeRecord> takesReplicas,
             Membership members,
             NodeId leader,
             RandomSource random) {
@@ -28,8 +30,7 @@ public final class ScatterTargets {
                 nodes.stream().filter(each -> members.contains(each.node().id())).toList();
         List<NodeStatus> targets =
                 nodes.stream()
-                        .filter(each ->
-                                takesReplicas.test(each.node().id()) && !voters.contains(each))
+                        .filter(each -> takesReplicas.test(each.node()) && !voters.contains(each))
                         .filter(each ->
                                 voters.stream()
                                         .anyMatch(voter ->
@@ -41,9 +42,14 @@ public final class ScatterTargets {
 
     private static boolean mayReplace(
             NodeStatus target, NodeStatus follower, List<NodeStatus> voters) {
-        String zone = target.node().zone();
         return target.replicas() < follower.replicas()
-                && (zone.equals(follower.node().zone())
-                        || voters.stream().noneMatch(voter -> voter.node().zone().equals(zone)));
+                && crowding(target, voters, follower) <= crowding(follower, voters, follower);
+    }
+
+    private static long crowding(NodeStatus node, List<NodeStatus> voters, NodeStatus leaving) {
+        return voters.stream()
+                .filter(voter -> !voter.equals(leaving))
+                .mapToLong(voter -> ZonePaths.crowding(voter.node().zone(), node.node().zone()))
+                .sum();
     }
 }

@@ -101,7 +101,7 @@ final class NodeCommand implements Callable<Integer> {
             names = "--zone",
             paramLabel = "NAME",
             description =
-                    "its failure domain; replicas are spread over zones (default: the one it had)")
+                    "its failure domain, such as eu/a; replicas are spread over zones (default: the one it had)")
     private @Nullable String zone;
 
     @Option(

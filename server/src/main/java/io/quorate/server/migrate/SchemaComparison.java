@@ -45,7 +45,7 @@ final class SchemaComparison {
 
     /// Quorate's own storage options, which tune the target.
     private static final String OPTION =
-            "\"?(?:replicas|reference|leader_zone|colocate|colocation_group|hash_buckets)\"?=(?:(?:'[^']*+')++|\\w++)";
+            "\"?(?:replicas|replica_zones|reference|leader_zone|colocate|colocation_group|hash_buckets)\"?=(?:(?:'[^']*+')++|\\w++)";
 
     private static final Pattern OPTIONS =
             Pattern.compile("\\sWITH \\(%1$s(?:, %1$s)*+\\)".formatted(OPTION));

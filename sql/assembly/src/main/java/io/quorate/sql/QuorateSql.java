@@ -9,6 +9,7 @@ import io.quorate.common.metrics.Event;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.PlacementRules;
+import io.quorate.raftstore.internal.ReplicaPolicies;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionClient;
@@ -274,13 +275,13 @@ public final class QuorateSql
         return ClusterSettings.replicaCopyBytesPerSecond(currentCatalog());
     }
 
-    /// What the tables ask of placement; null until this node has loaded a schema.
+    /// The numbers of replicas in [#placementRules]; null until this node has loaded a schema.
     public @Nullable ReplicaPolicy replicaPolicy() {
-        Catalog catalog = currentCatalog();
-        return catalog == null ? null : placements.replicasOf(catalog);
+        PlacementRules rules = placementRules();
+        return rules == null ? null : ReplicaPolicies.toPolicy(rules);
     }
 
-    /// Which keys stay together, and where they are led; null until this node has loaded a schema. The same instance
+    /// Which keys stay together, and where they are held and led; null until this node has loaded a schema. The same instance
     /// while the rules are the same. Its type is internal, so any release may change it.
     public @Nullable PlacementRules placementRules() {
         Catalog catalog = currentCatalog();

@@ -51,6 +51,7 @@ import io.quorate.sql.session.setting.NodeSettings;
 import io.quorate.sql.system.ColocationGroupsView;
 import io.quorate.sql.system.JobsView;
 import io.quorate.sql.system.LinksView;
+import io.quorate.sql.system.PlacementView;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.sql.system.TableRegionsView;
 import io.quorate.sql.system.TableSizesView;
@@ -191,6 +192,7 @@ record ServiceFactory(
                         TraceViews.spans(monitor.records()),
                         TraceViews.last(monitor),
                         TableRegionsView.of(regions),
+                        PlacementView.of(regions, meta),
                         TableSizesView.of(env, regions),
                         EventsView.of(events),
                         LinksView.of(meta),

@@ -5,7 +5,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.PlacedRegions;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.placement.report.GroupReport;
@@ -20,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Everything that the [Scheduler] decides by.
 ///
 /// @param reports of the nodes that answered
-/// @param policy null while it is unknown; then no group is made smaller
-/// @param rules null while they are unknown; then nothing moves for capacity or balance
+/// @param rules null while they are unknown; then groups keep their size and zones, and nothing moves for capacity or balance
 /// @param goal null if leaders stay where they are
 /// @param maySpread whether leaders may be moved for capacity in this round
 /// @param isBalanced whether spreading has come to rest although nodes are still short of capacity
@@ -29,7 +27,6 @@ public record ClusterState(
         Roster roster,
         List<StoreReport> reports,
         PlacementConfig config,
-        @Nullable ReplicaPolicy policy,
         @Nullable PlacementRules rules,
         PlacedRegions.Limits limits,
         Home.@Nullable Goal goal,

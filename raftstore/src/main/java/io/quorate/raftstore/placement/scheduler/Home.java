@@ -2,6 +2,7 @@ package io.quorate.raftstore.placement.scheduler;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.Roster.Sight;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,14 +92,9 @@ public final class Home {
 
     private void choose(Roster roster, List<Sight> live) {
         Sight home = roster.sightOf(node);
-        String zone = rules.clusterZone();
-        List<Sight> preferred =
-                live.stream()
-                        .filter(each -> roster.mayLead(each) && zoneOf(each).equals(zone))
-                        .filter(each -> each.isSteady() || each == home)
-                        .toList();
+        List<Sight> preferred = preferredAmong(live, roster, home);
         List<Sight> eligible = preferred.isEmpty() ? live : preferred;
-        if (!roster.mayLead(home) || (!preferred.isEmpty() && !zoneOf(home).equals(zone))) {
+        if (!roster.mayLead(home) || (!preferred.isEmpty() && !preferred.contains(home))) {
             String reason =
                     roster.mayLead(home) ? "its zone is preferred" : "the former home cannot lead";
             eligible.stream()
@@ -113,6 +110,20 @@ public final class Home {
         } else if (rounds - candidateSinceRound >= CANDIDATE_ROUNDS) {
             move(better);
         }
+    }
+
+    /// Returns the nodes in the cluster's preferred zone that can be the home, or else those in the zones of its replicas. Empty if
+    /// the cluster has no such zones.
+    private List<Sight> preferredAmong(List<Sight> live, Roster roster, Sight home) {
+        PlacementRule rule = rules.cluster();
+        List<Sight> admitting =
+                Stream.concat(live.stream().filter(Sight::isSteady), Stream.of(home))
+                        .filter(each -> roster.mayLead(each) && rule.admits(zoneOf(each)))
+                        .distinct()
+                        .toList();
+        List<Sight> preferred =
+                admitting.stream().filter(each -> rule.prefers(zoneOf(each))).toList();
+        return preferred.isEmpty() && rule.isConfined() ? admitting : preferred;
     }
 
     private void move(Candidate to) {
@@ -188,9 +199,14 @@ public final class Home {
                 && (isOneHost || usage(home).sustained() + added < Usage.GATHERED_MAX);
     }
 
-    /// Whether tables prefer the node's zone, and the home is in another.
+    /// Whether some rule wants leaders in the node's zone, and not in the home's.
     private boolean keepsLeadersFrom(Sight other, Sight home) {
-        return rules.ruleZones().contains(zoneOf(other)) && !zoneOf(other).equals(zoneOf(home));
+        String there = zoneOf(other);
+        String here = zoneOf(home);
+        return rules.distinct().stream()
+                .anyMatch(rule ->
+                        (rule.prefers(there) && !rule.prefers(here))
+                                || (rule.admits(there) && !rule.admits(here)));
     }
 
     /// Takes whole nodes, the least used first, so that leaders that were spread together come back together.

@@ -110,6 +110,7 @@ final class MergePairs {
                         && mayPair(anchor)
                         && mayPair(partner)
                         && partner.pinned == null
+                        && partner.hasReplicaZonesOf(anchor)
                         && partner.voters.size() == anchor.voters.size();
         if (pairs) {
             partner.anchor = anchor;
@@ -121,6 +122,7 @@ final class MergePairs {
 
     private static boolean mayPair(PlannedGroup group) {
         return !group.isPaired
+                && group.misplacement() == 0
                 && group.voters.stream().allMatch(node -> node.isUsable)
                 && group.voters.size() == group.wantedVoters;
     }

@@ -4,10 +4,9 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.MemberChange;
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.PlacedRegions;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.raftstore.placement.report.GroupReport;
@@ -44,14 +43,14 @@ final class Plan {
     final List<StoreTally> usable = new ArrayList<>();
 
     /// The nodes that are neither dead nor being decommissioned.
-    final long stayingNodes;
+    final List<StoreTally> staying = new ArrayList<>();
 
     /// See [ClusterState#isBalanced].
     final boolean isBalanced;
 
     final Targets targets;
     final Slices slices;
-    final LeaderZones zones;
+    final Zoning zones;
     final MergePairs merges;
 
     /// Null if leaders stay where they are.
@@ -68,14 +67,15 @@ final class Plan {
             if (store(node).isUsable) {
                 usable.add(store(node));
             }
+            if (!store(node).isLeaving()) {
+                staying.add(store(node));
+            }
         }
-        stayingNodes = stores.values().stream().filter(node -> !node.isLeaving()).count();
         Map<GroupId, PlannedGroup> byId = readGroups();
         readDisks();
         readPins(byId);
-        PlacementRules rules = Objects.requireNonNullElse(state.rules(), PlacementRules.NONE);
-        zones = new LeaderZones(this, rules);
-        slices = new Slices(this, rules);
+        zones = new Zoning(this, state.rules());
+        slices = new Slices(this, Objects.requireNonNullElse(state.rules(), PlacementRules.NONE));
         putFollowersLast();
         groups.forEach(Plan::count);
         stores.values()
@@ -86,7 +86,7 @@ final class Plan {
         }
         merges = new MergePairs(this, byId);
         evictStaleReplicas(byId);
-        targets = new Targets(usable, SENDERS_PER_RECEIVER * fillCostMax());
+        targets = new Targets(staying, SENDERS_PER_RECEIVER * fillCostMax());
     }
 
     List<Operator> operators() {
@@ -95,6 +95,11 @@ final class Plan {
 
     PlacedRegions.Limits limits() {
         return state.limits();
+    }
+
+    /// The voters of a group whose rule asks for no more.
+    int votersMin() {
+        return state.config().replicas();
     }
 
     /// Whether the group's leader may fill one more learner.
@@ -185,8 +190,6 @@ final class Plan {
 
     /// Of two leaders that report the same group, the one with the higher term counts.
     private Map<GroupId, PlannedGroup> readGroups() {
-        ReplicaPolicy policy = state.policy();
-        int replicasMax = policy == null ? 0 : policy.replicasMax();
         Map<GroupId, PlannedGroup> byId =
                 LinkedHashMap.newLinkedHashMap(
                         state.reports().stream().mapToInt(report -> report.led().size()).sum());
@@ -196,24 +199,31 @@ final class Plan {
             StoreReport.Sizes sizes = hasSizes ? report.sizes() : null;
             for (int i = 0; i < report.led().size(); i++) {
                 GroupReport group = report.led().get(i);
-
-                KeySpan keys = group.keys();
-                int wanted =
-                        policy == null
-                                ? group.members().voters().size()
-                                : keys == null ? replicasMax : policy.replicasOf(keys);
                 byId.merge(
                         group.id(),
                         new PlannedGroup(
                                 group,
                                 sizes == null ? null : sizes.led().get(i),
-                                Math.max(wanted, state.config().replicas()),
+                                wantedVotersOf(group),
                                 this::store),
                         (one, other) -> one.report.term() > other.report.term() ? one : other);
             }
         }
         groups.addAll(byId.values());
         return byId;
+    }
+
+    private int wantedVotersOf(GroupReport group) {
+        PlacementRules rules = state.rules();
+        int wanted =
+                rules == null
+                        ? PlacementRule.PRESENT_REPLICAS
+                        : rules.ruleOf(group.keys()).replicas();
+        return Math.max(
+                votersMin(),
+                wanted == PlacementRule.PRESENT_REPLICAS
+                        ? group.members().voters().size()
+                        : wanted);
     }
 
     private void readDisks() {

@@ -6,6 +6,8 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.internal.PlacementRule;
+import io.quorate.raftstore.internal.ZonePaths;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.StoreReport;
 import java.util.ArrayList;
@@ -28,7 +30,6 @@ final class PlannedGroup {
     final StoreTally leader;
     final List<StoreTally> voters;
     final @Nullable StoreTally learner;
-    final int wantedVoters;
     final long bytes;
     final List<ByteSlice> sampledKeys;
 
@@ -55,8 +56,10 @@ final class PlannedGroup {
     /// Whether it has co-located keys whose slices are unknown in this round.
     boolean isHeld;
 
-    /// The zone that is to lead it; null for any.
-    @Nullable String zone;
+    int wantedVoters;
+
+    /// The zones that are to hold and lead it, as far as that is possible in this round.
+    PlacementRule rule = PlacementRule.DEFAULT;
 
     /// The node that gets a replica or the leadership in this round.
     @Nullable StoreTally plannedTarget;
@@ -161,7 +164,25 @@ final class PlannedGroup {
     }
 
     boolean mayBeLedBy(StoreTally node) {
-        return zone == null || zone.equals(node.zone);
+        return rule.admits(node.zone) && (rule.leaderZone() == null || rule.prefers(node.zone));
+    }
+
+    /// How far a node is from the zones that are to hold the group; 0 inside them.
+    int distanceTo(StoreTally node) {
+        return rule.distanceTo(node.zone);
+    }
+
+    /// The sum of its voters' [distances][#distanceTo].
+    int misplacement() {
+        int sum = 0;
+        for (StoreTally voter : voters) {
+            sum += distanceTo(voter);
+        }
+        return sum;
+    }
+
+    boolean hasReplicaZonesOf(PlannedGroup other) {
+        return rule.replicaZones().equals(other.rule.replicaZones());
     }
 
     boolean lacksVoters() {
@@ -219,13 +240,14 @@ final class PlannedGroup {
     /// The voter that `successor` is to replace. If that is the leader, it hands over first.
     @Nullable StoreTally leaverFor(StoreTally successor) {
         StoreTally follower = weakestFollower(successor);
-        if (follower == null || weakness(leader, successor) <= weakness(follower, successor)) {
+        if (follower == null || !isWeaker(leader, follower, successor)) {
             return follower;
         }
         // The successor is to lead, but is in the leader's zone.
         boolean isToLead =
                 (belongsHome && successor.isHome)
-                        || (leader.isShort() && pinned == null && load > 0);
+                        || (leader.isShort() && pinned == null && load > 0)
+                        || (pinned == null && mayBeLedBy(successor) && !mayBeLedBy(leader));
         boolean makesWay = isToLead && !keepsSpread(follower, successor);
         boolean isSurplus = leaderMayLeave() && weightOf(leader) > successor.weight;
         return (makesWay || isSurplus) && keepsSpread(leader, successor) ? leader : follower;
@@ -239,26 +261,30 @@ final class PlannedGroup {
         return anchor != null && anchor.voters.contains(node);
     }
 
-    /// The voters in a zone, apart from `except`.
-    int votersIn(String zone, @Nullable StoreTally except) {
-        int count = 0;
+    /// How much the voters, apart from `except`, [crowd][ZonePaths#crowding] a replica in a zone.
+    long crowdingIn(String zone, @Nullable StoreTally except) {
+        long crowding = 0;
         for (StoreTally voter : voters) {
-            count += voter != except && voter.zone.equals(zone) ? 1 : 0;
+            crowding += voter == except ? 0 : ZonePaths.crowding(voter.zone, zone);
         }
-        return count;
+        return crowding;
     }
 
-    /// Whether replacing `voter` by `successor` spreads the group over zones at least as well, and leaves a voter in its
-    /// preferred zone.
+    /// Whether replacing `voter` by `successor` brings the group nearer to the zones of its rule. If it stays as near, whether that
+    /// spreads the group over zones at least as well, and leaves a voter in its preferred zone.
     boolean keepsSpread(StoreTally voter, StoreTally successor) {
-        return votersIn(successor.zone, voter) <= votersIn(voter.zone, voter)
+        if (distanceTo(successor) != distanceTo(voter)) {
+            return distanceTo(successor) < distanceTo(voter);
+        }
+        return crowdingIn(successor.zone, voter) <= crowdingIn(voter.zone, voter)
                 && !isNeededInZone(voter, successor);
     }
 
     private boolean isNeededInZone(StoreTally voter, @Nullable StoreTally successor) {
-        return voter.zone.equals(zone)
+        return rule.leaderZone() != null
+                && mayBeLedBy(voter)
                 && !voter.isLeaving()
-                && votersIn(voter.zone, voter) == 0
+                && voters.stream().noneMatch(other -> other != voter && mayBeLedBy(other))
                 && (successor == null || !mayBeLedBy(successor));
     }
 
@@ -278,21 +304,31 @@ final class PlannedGroup {
                             || (voter == pinned && !voter.isLeaving())
                             || (anchor == null && isNeededInZone(voter, successor))
                             || (isAnchoredAt(voter) && !voter.isLeaving());
-            if (!stays
-                    && (weakest == null
-                            || weakness(voter, successor) > weakness(weakest, successor))) {
+            if (!stays && (weakest == null || isWeaker(voter, weakest, successor))) {
                 weakest = voter;
             }
         }
         return weakest;
     }
 
-    /// Orders by health, then by voters in the same zone, then by the node's weight.
-    private long weakness(StoreTally voter, @Nullable StoreTally successor) {
-        int health = (voter.isLeaving() ? 2 : 0) + (voter.isLive ? 0 : 1);
-        int crowding =
-                votersIn(voter.zone, voter)
-                        + (successor != null && successor.zone.equals(voter.zone) ? 1 : 0);
-        return ((long) health << 58) + ((long) crowding << 48) + weightOf(voter);
+    /// Orders by health, then by the distance from the rule's zones, then by crowding, then by the node's weight.
+    private boolean isWeaker(StoreTally voter, StoreTally other, @Nullable StoreTally successor) {
+        if (illness(voter) != illness(other)) {
+            return illness(voter) > illness(other);
+        }
+        if (distanceTo(voter) != distanceTo(other)) {
+            return distanceTo(voter) > distanceTo(other);
+        }
+        int order = Long.compare(crowdingOf(voter, successor), crowdingOf(other, successor));
+        return order == 0 ? weightOf(voter) > weightOf(other) : order > 0;
+    }
+
+    private static int illness(StoreTally voter) {
+        return (voter.isLeaving() ? 2 : 0) + (voter.isLive ? 0 : 1);
+    }
+
+    private long crowdingOf(StoreTally voter, @Nullable StoreTally successor) {
+        return crowdingIn(voter.zone, voter)
+                + (successor == null ? 0 : ZonePaths.crowding(successor.zone, voter.zone));
     }
 }

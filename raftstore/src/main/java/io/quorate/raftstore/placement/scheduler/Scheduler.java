@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// decided afresh, from what is reported then.
 ///
 /// In order of priority: finish moves, restore missing and dead voters, drain nodes, follow pins, bring together groups that
-/// are to merge or form a [Slice], spread over zones, then [LeaderZones], [SliceCuts], [LeaderPlacement] and [Balancer].
+/// are to merge or form a [Slice], move replicas into the zones of their rule and spread them there, then [Zoning], [SliceCuts], [LeaderPlacement] and [Balancer].
 public final class Scheduler {
     private final Plan plan;
 
@@ -118,7 +118,9 @@ public final class Scheduler {
             }
         } else if (group.anchor != null) {
             follow(group, group.anchor);
-        } else if (plan.targets.zoneCount() > 1 && plan.canFill(group) && !group.isHeld) {
+        } else if ((plan.targets.zoneCount() > 1 || group.misplacement() > 0)
+                && plan.canFill(group)
+                && !group.isHeld) {
             spread(group);
         }
     }
@@ -190,7 +192,7 @@ public final class Scheduler {
         for (StoreTally target : anchor.voters) {
             if (!group.contains(target) && plan.canFill(group) && plan.targets.isOpen(target)) {
                 StoreTally replaced = group.weakestFollower(target);
-                if (replaced != null) {
+                if (replaced != null && group.distanceTo(target) <= group.distanceTo(replaced)) {
                     plan.addLearner(group, target, replaced);
                 }
                 return;
@@ -198,14 +200,21 @@ public final class Scheduler {
         }
     }
 
+    /// Replaces a follower that is outside the zones of the rule, or crowded. A leader that is outside hands over first.
     private void spread(PlannedGroup group) {
-        StoreTally crowded = group.weakestFollower(null);
-        int neighbours = crowded == null ? 0 : group.votersIn(crowded.zone, crowded);
-        if (neighbours > 0) {
-            StoreTally target = plan.targets.choose(group, crowded, false);
-            if (target != null && group.votersIn(target.zone, crowded) < neighbours) {
-                plan.addLearner(group, target, crowded);
-            }
+        StoreTally weakest = group.weakestFollower(null);
+        if (weakest == null) {
+            return;
+        }
+        int distance = group.distanceTo(weakest);
+        long crowding = group.crowdingIn(weakest.zone, weakest);
+        StoreTally target =
+                distance > 0 || crowding > 0 ? plan.targets.choose(group, weakest, false) : null;
+        if (target != null
+                && (group.distanceTo(target) == distance
+                        ? group.crowdingIn(target.zone, weakest) < crowding
+                        : group.distanceTo(target) < distance)) {
+            plan.addLearner(group, target, weakest);
         }
     }
 
@@ -249,7 +258,7 @@ public final class Scheduler {
         return heir != null;
     }
 
-    /// Lowest first: the leader of the group's slice, the home, then the preferred zone, each with the fewest leaders. A node that
+    /// Lowest first: the leader of the group's slice, the home, then the rule's zones, each with the fewest leaders. A node that
     /// is worse off comes last.
     private static long rankAsHeir(PlannedGroup group, StoreTally node) {
         if (!node.mayLead) {

@@ -63,7 +63,9 @@ final class Slices {
 
     /// Whether a slice could get nodes of its own. A node that is away for a while counts, or large slices would come and go with it.
     boolean hasSpareNodes(Slice slice) {
-        return plan.stayingNodes > slice.reference().wantedVoters;
+        PlannedGroup reference = slice.reference();
+        return plan.staying.stream().filter(node -> reference.distanceTo(node) == 0).count()
+                > reference.wantedVoters;
     }
 
     /// Whether a value is a cut if so many members have a boundary there.
@@ -172,7 +174,7 @@ final class Slices {
     }
 
     /// A region that was placed by hand is the lead. One that was placed on another node, or has other needs, follows none.
-    /// No region follows another onto a node that is short of space if it can be the other way round.
+    /// No region follows another out of its zones, or onto a node that is short of space, if it can be the other way round.
     private void tie(Slice slice) {
         List<PlannedGroup> own =
                 slice.regions.stream().filter(each -> each.isExclusive() && !each.isHeld).toList();
@@ -185,12 +187,14 @@ final class Slices {
                                 Comparator.<PlannedGroup, Boolean>comparing(
                                                 each -> each.pinned == null)
                                         .thenComparingInt(each -> each.wantedVoters)
+                                        .thenComparingInt(PlannedGroup::misplacement)
                                         .thenComparingLong(Slices::votersShortOfSpace))
                         .orElseThrow();
         slice.lead = lead;
         for (PlannedGroup region : own) {
             if (region != lead
                     && (region.pinned == null || region.pinned == lead.pinned)
+                    && region.hasReplicaZonesOf(lead)
                     && region.wantedVoters >= lead.wantedVoters) {
                 lead.addFollower(region);
             }

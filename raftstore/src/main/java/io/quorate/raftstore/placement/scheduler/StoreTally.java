@@ -17,6 +17,10 @@ final class StoreTally {
     final boolean isDraining;
     final boolean isUsable;
     final boolean mayLead;
+
+    /// Whether it is down or stopping, and is expected back.
+    final boolean isAway;
+
     final boolean hasSpareRoom;
 
     final boolean isSteady;
@@ -65,6 +69,7 @@ final class StoreTally {
         isDead = sight.liveness() == Liveness.DEAD;
         isDraining = sight.record().state() == NodeRecord.State.DECOMMISSIONING;
         isUsable = sight.isUsable();
+        isAway = !isDead && (!isLive || sight.stats().isStopping());
         mayLead = roster.mayLead(sight);
         hasSpareRoom = sight.stats().hasSpareRoom();
         isSteady = sight.isSteady();

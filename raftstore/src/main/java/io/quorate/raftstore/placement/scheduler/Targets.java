@@ -1,7 +1,9 @@
 package io.quorate.raftstore.placement.scheduler;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ final class Targets {
 
     private final int incomingMax;
     private final TreeMap<String, Zone> zones = new TreeMap<>();
+    private final List<StoreTally> away = new ArrayList<>();
 
     private static final class Zone {
         private final String name;
@@ -34,12 +37,15 @@ final class Targets {
         }
     }
 
+    /// @param nodes those that are not leaving
     Targets(Collection<StoreTally> nodes, int incomingMax) {
         this.incomingMax = incomingMax;
         for (StoreTally node : nodes) {
             if (node.isUsable) {
                 zones.computeIfAbsent(node.zone, Zone::new).usable++;
                 offer(node);
+            } else if (node.isAway) {
+                away.add(node);
             }
         }
     }
@@ -72,29 +78,44 @@ final class Targets {
         return least;
     }
 
-    /// The emptiest node in the zones that spread the group best; null if there is none, or if those are all busy.
+    /// The emptiest node in the zones that are nearest to those of the group's rule, and among them spread the group best. Null if
+    /// there is none, if those are all busy, or if a nearer node is expected back.
     ///
     /// @param leaving the voter that the new one replaces
     /// @param isNeeded whether a node that is short of space will do
     @Nullable StoreTally choose(
             PlannedGroup group, @Nullable StoreTally leaving, boolean isNeeded) {
-        int votersMin = Integer.MAX_VALUE;
+        int distanceMin = Integer.MAX_VALUE;
+        long crowdingMin = Long.MAX_VALUE;
         StoreTally best = null;
         for (Zone zone : zones.values()) {
-            int voters = group.votersIn(zone.name, leaving);
-            if (voters > votersMin || !hasOutsider(zone, group)) {
+            int distance = group.rule.distanceTo(zone.name);
+            long crowding = group.crowdingIn(zone.name, leaving);
+            int order =
+                    distance != distanceMin
+                            ? Integer.compare(distance, distanceMin)
+                            : Long.compare(crowding, crowdingMin);
+            if (order > 0 || !hasOutsider(zone, group)) {
                 continue;
             }
             StoreTally node = firstOutsider(zone.open, group);
             if (node == null && isNeeded) {
                 node = firstOutsider(zone.shortOfSpace, group);
             }
-            if (voters < votersMin || best == null || (node != null && isBetter(node, best))) {
+            if (order < 0 || best == null || (node != null && isBetter(node, best))) {
                 best = node;
             }
-            votersMin = voters;
+            distanceMin = distance;
+            crowdingMin = crowding;
         }
-        return best;
+        return isNearerNodeAway(group, distanceMin) ? null : best;
+    }
+
+    private boolean isNearerNodeAway(PlannedGroup group, int distance) {
+        return distance > 0
+                && away.stream()
+                        .anyMatch(node ->
+                                !group.voters.contains(node) && group.distanceTo(node) < distance);
     }
 
     private static boolean isBetter(StoreTally node, StoreTally other) {

@@ -11,9 +11,9 @@ import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.ClusterHealth.Fault;
 import io.quorate.raftstore.internal.PlacedRegions;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.GroupReport;
@@ -75,7 +75,8 @@ final class ModelCluster {
     /// The boundaries that regions without load want to merge away; null for none.
     @Nullable Predicate<ByteSlice> mergesAt;
 
-    ReplicaPolicy policy = ReplicaPolicy.DEFAULT;
+    /// Runs after each operator.
+    Runnable invariant = () -> {};
 
     /// The nodes without spare room, and those without any.
     final Set<NodeId> shortOfSpace = new HashSet<>();
@@ -109,6 +110,23 @@ final class ModelCluster {
             NodeId id = new NodeId(nodes.size() + 1);
             set(NodeRecord.of(id, "", "zone" + id.value() % zones), Liveness.LIVE);
         }
+    }
+
+    /// Adds a node in each of these zones.
+    void addNodesIn(String... zones) {
+        for (String zone : zones) {
+            set(NodeRecord.of(new NodeId(nodes.size() + 1), "", zone), Liveness.LIVE);
+        }
+    }
+
+    /// Gives some keys a rule, and the others the default. Co-location groups stay.
+    void setRule(KeySpan keys, PlacementRule rule) {
+        rules =
+                new PlacementRules(
+                        rules.colocations(),
+                        PlacementRule.DEFAULT,
+                        Map.of(keys.start(), rule, keys.end(), PlacementRule.DEFAULT),
+                        List.of());
     }
 
     /// Adds groups, each on three neighbouring nodes among the first `among`.
@@ -410,7 +428,6 @@ final class ModelCluster {
                 new Roster(nodes),
                 List.copyOf(reports.values()),
                 PlacementConfig.STANDARD,
-                policy,
                 rules,
                 limits,
                 goal,
@@ -429,7 +446,12 @@ final class ModelCluster {
             if (quiet >= QUIET_ROUNDS) {
                 return;
             }
-            operators.stream().filter(_ -> random.nextInt(5) > 0).forEach(this::apply);
+            operators.stream()
+                    .filter(_ -> random.nextInt(5) > 0)
+                    .forEach(operator -> {
+                        apply(operator);
+                        invariant.run();
+                    });
         }
         throw new AssertionError("the scheduler does not come to rest: " + Scheduler.plan(state()));
     }
@@ -496,8 +518,7 @@ final class ModelCluster {
         assertThat(voters)
                 .hasSizeBetween(
                         3,
-                        Math.max(
-                                Math.max(3, policy.replicasMax()), group.members().voters().size()))
+                        Math.max(Math.max(3, rules.replicasMax()), group.members().voters().size()))
                 .contains(group.leader());
         assertThat(voters.stream().filter(this::isLive).count()).isGreaterThanOrEqualTo(2);
         return new Membership(voters, List.of(), learners, List.of(), false);

@@ -13,13 +13,16 @@ import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.PlacedRegions;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
+import io.quorate.raftstore.internal.ReplicaPolicies;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.StoreReport;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -88,9 +91,49 @@ class SchedulerTest {
                     1 2 3              | 1a 2b 3a 4b      | nothing
                     1 2 3              | 1a 2b 3c! 4a 5c  | learner 5
                     1 2 3 learner 4    | 1a 2b 3c 4a      | remove 4
+                    # Zones are spread level by level.
+                    1 2                | 1a/x 2b/x 3a/y 4c/x | learner 4
+                    1 2                | 1a/x 2b/x 3a/x 4a/y | learner 4
+                    1 2 3              | 1a/x 2a/y 3b/x 4c/x | learner 4
+                    1 2 3 learner 4    | 1a/x 2a/y 3b/x 4c/x | replace 2 4
+                    1 2                | 1a 2b 3a/x 4ab   | learner 4
                     """)
     void nextStep(String members, String nodes, String expected) {
         assertThat(plan(nodes, ReplicaPolicy.DEFAULT, report(members))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest(name = "{0} on {1}: {2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1 2 3           | 1e/x 2e/x 3e/y 4u         | nothing
+                    1 2 3           | 1e/x 2e/y 3u 4e/x         | learner 4
+                    1 2 3 learner 4 | 1e/x 2e/y 3u 4e/x         | replace 3 4
+                    1 2 3 learner 4 | 1e/x 2e/x 3e/y 4u         | remove 4
+                    1 2 3           | 1e 2e 3e! 4u 5e           | learner 5
+                    # A node in the zone that is expected back is waited for.
+                    1 2 3           | 1e 2e 3e! 4u 5e?          | nothing
+                    1 2             | 1e 2e 3e? 4u              | nothing
+                    # A rule that cannot be met costs no replica.
+                    1 2 3           | 1e 2e 3u                  | nothing
+                    1 2             | 1e 2e 3u                  | learner 3
+                    1 2 3           | 1e 2e 3e! 4u              | learner 4
+                    1 2 3           | 1e 2e 3e! 4u 5e#          | learner 4
+                    # Where no node is in the zone, the replicas stay in theirs.
+                    1 2 3           | 1a 2a 3a 4b 5c            | nothing
+                    """)
+    void nextStepOfAGroupConfinedToZoneE(String members, String nodes, String expected) {
+        PlacementRule rule = new PlacementRule(0, List.of("e"), null);
+        PlacementRules rules = new PlacementRules(List.of(), rule, Map.of(), List.of());
+        assertThat(describe(stateUnder(rules, nodes, report(members)))).isEqualTo(expected);
+    }
+
+    @Test
+    void aGroupStaysInItsZonesWhileTheRulesAreUnknown() {
+        assertThat(describe(stateUnder(null, "1e 2e 3e 4u", report("1 2 3")))).isEqualTo("nothing");
+        assertThat(describe(stateUnder(null, "1e 2e 3e! 4u 5e", report("1 2 3"))))
+                .isEqualTo("learner 5");
     }
 
     @Test
@@ -208,7 +251,11 @@ class SchedulerTest {
 
     private static String plan(
             String nodes, @Nullable ReplicaPolicy policy, StoreReport... reports) {
-        List<Operator> operators = Scheduler.plan(state(nodes, policy, reports));
+        return describe(state(nodes, policy, reports));
+    }
+
+    private static String describe(ClusterState state) {
+        List<Operator> operators = Scheduler.plan(state);
         return operators.isEmpty()
                 ? "nothing"
                 : operators.stream().map(SchedulerTest::describe).collect(Collectors.joining(", "));
@@ -216,12 +263,16 @@ class SchedulerTest {
 
     private static ClusterState state(
             String nodes, @Nullable ReplicaPolicy policy, StoreReport... reports) {
+        return stateUnder(new ReplicaPolicies(() -> policy).rules(), nodes, reports);
+    }
+
+    private static ClusterState stateUnder(
+            @Nullable PlacementRules rules, String nodes, StoreReport... reports) {
         return new ClusterState(
                 roster(nodes),
                 List.of(reports),
                 PlacementConfig.STANDARD,
-                policy,
-                PlacementRules.NONE,
+                rules,
                 PlacedRegions.Limits.NONE,
                 null,
                 true,
@@ -263,7 +314,7 @@ class SchedulerTest {
         TreeMap<NodeId, Roster.Sight> nodes = new TreeMap<>();
         for (String node : text.split(" ", -1)) {
             NodeId id = ids(node.substring(0, 1)).getFirst();
-            NodeRecord record = NodeRecord.of(id, "", node.replaceAll("[^a-z]", ""));
+            NodeRecord record = NodeRecord.of(id, "", node.replaceAll("[^a-z/]", ""));
             Liveness liveness =
                     node.contains("!")
                             ? Liveness.DEAD

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.KeySpan;
-import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
@@ -249,7 +249,7 @@ class SlicesTest {
             KeySpan keys = GROUP.members().get(member);
             cluster.splitAt(keys.start());
             cluster.splitAt(keys.end());
-            cluster.policy = new ReplicaPolicy(List.of(new ReplicaPolicy.Rule(keys, 5)));
+            cluster.setRule(keys, PlacementRule.DEFAULT.withReplicas(5));
             load(cluster, GROUP, _ -> 2, 5);
             cluster.converge();
             cluster.decommission(2);
@@ -262,7 +262,7 @@ class SlicesTest {
                         .containsAll(other.members().voters());
                 assertThat(wide.leader()).isEqualTo(other.leader());
             }
-            cluster.policy = ReplicaPolicy.DEFAULT;
+            cluster.setRule(keys, PlacementRule.DEFAULT);
             cluster.converge();
             assertTogether(cluster, GROUP, "with equal replicas");
         }

@@ -15,7 +15,7 @@ record Tenants(int tables) implements Colocation {
     }
 
     PlacementRules rules() {
-        return new PlacementRules(List.of(this), null, List.of());
+        return PlacementRules.of(List.of(this));
     }
 
     List<ByteSlice> keysOf(int tenant) {

@@ -39,6 +39,10 @@ final class PlacementUpdatesTest {
                     "ALTER TABLE c SET (leader_zone = east)",
                     "CREATE TABLE d (n int)",
                     "DROP TABLE b, c, d",
+                    "CREATE TABLE q (id int) PARTITION BY LIST (id) WITH (replica_zones = eu)",
+                    "CREATE TABLE q1 PARTITION OF q DEFAULT",
+                    "TRUNCATE q",
+                    "DROP TABLE q",
                     "ALTER DATABASE " + QuorateSql.DATABASE + " SET leader_zone = west",
                     "CREATE TABLE e (n int)");
 
@@ -61,9 +65,9 @@ final class PlacementUpdatesTest {
                 assertThat(cache.rulesOf(catalog).colocations())
                         .as(change)
                         .isEqualTo(whole.rulesOf(catalog).colocations());
-                assertThat(cache.rulesOf(catalog).zones())
+                assertThat(cache.rulesOf(catalog).areLike(whole.rulesOf(catalog)))
                         .as(change)
-                        .isEqualTo(whole.rulesOf(catalog).zones());
+                        .isTrue();
                 catalog.tables().stream()
                         .flatMap(table -> Keys.prefixesOf(table).stream())
                         .forEach(key ->

@@ -245,19 +245,24 @@ class DumpTest {
                 "-c",
                 """
                 ALTER DATABASE dump_placed SET leader_zone = 'eu-1';
+                ALTER DATABASE dump_placed SET replicas = 3;
+                ALTER DATABASE dump_placed SET replica_zones = 'eu-1, US 1';
                 CREATE TABLE tenant (id int PRIMARY KEY) WITH (colocation_group = 'it''s, a=b');
                 CREATE TABLE audit (tenant int PRIMARY KEY) WITH (colocation_group = 'it''s, a=b');
-                CREATE TABLE apart (tenant int PRIMARY KEY REFERENCES tenant) WITH (colocate = off);
+                CREATE TABLE apart (tenant int PRIMARY KEY REFERENCES tenant) WITH (colocate = off, replica_zones = 'eu/a, eu/b');
                 CREATE TABLE event (tenant int PRIMARY KEY REFERENCES tenant) PARTITION BY HASH (tenant) WITH (leader_zone = 'US 1');
                 CREATE TABLE event0 PARTITION OF event FOR VALUES WITH (MODULUS 1, REMAINDER 0);
                 CREATE MATERIALIZED VIEW total WITH (leader_zone = 'asia', reference) AS SELECT 1
                 """);
         String[] describe = {
             "-tc",
-                    "SELECT colocation_group, table_name, leader_zone FROM quorate_internal.colocation_groups ORDER BY 2",
+            "SELECT colocation_group, table_name, leader_zone FROM quorate_internal.colocation_groups ORDER BY 2",
             "-c",
-                    "SELECT relname, reloptions FROM pg_class WHERE reloptions IS NOT NULL AND relnamespace = 'public'::regnamespace ORDER BY 1",
-            "-c", "SHOW leader_zone"
+            "SELECT relname, reloptions FROM pg_class WHERE reloptions IS NOT NULL AND relnamespace = 'public'::regnamespace ORDER BY 1",
+            "-c",
+            "SHOW leader_zone",
+            "-c",
+            "SHOW replica_zones"
         };
         String before = quorate.psql("dump_placed", describe);
         assertThat(before)
@@ -265,7 +270,8 @@ class DumpTest {
                         "it's, a=b|audit|US 1",
                         "|event0|US 1",
                         "total|{leader_zone=asia,reference=true}",
-                        "eu-1")
+                        "replica_zones=eu/a,eu/b",
+                        "eu-1,US 1")
                 .doesNotContain("|apart|");
 
         String dump = folder.resolve("dump.sql").toString();

@@ -112,6 +112,7 @@ public final class Cluster {
 
     private Function<NodeId, @Nullable ReplicaPolicy> policies = _ -> ReplicaPolicy.DEFAULT;
     private Function<NodeId, MergePolicy> mergePolicies = _ -> MergePolicy.KEEP_MANUAL;
+    private Function<NodeId, String> zones;
     private SnapshotConfig snapshots = SnapshotConfig.STANDARD;
 
     /// Of every life of every node.
@@ -226,6 +227,7 @@ public final class Cluster {
     public Cluster(SimWorld world, Switches switches, Layout layout, Consumer<Node> clients) {
         this.world = world;
         this.layout = layout;
+        zones = node -> "zone" + node.value() % layout.zones();
         SimRandom random = world.random("cluster");
         this.switches = switches;
         this.clients = clients;
@@ -270,6 +272,11 @@ public final class Cluster {
     /// Has each node's placement ask that function for its policy.
     public void replicateBy(Function<NodeId, @Nullable ReplicaPolicy> policyOfNode) {
         policies = policyOfNode;
+    }
+
+    /// Replaces the zones of the layout. To be called before the world runs.
+    public void nameZones(Function<NodeId, String> zoneOfNode) {
+        zones = zoneOfNode;
     }
 
     /// Has each node ask that function which regions may merge.
@@ -491,7 +498,7 @@ public final class Cluster {
                         .withSnapshots(snapshots)
                         .withProcessors(1 + env.random().nextInt(16))
                         .withFaults(switches.log());
-        String zone = "zone" + id.value() % layout.zones();
+        String zone = zones.apply(id);
         NodeRecord self =
                 new NodeRecord(id, id.toString(), zone, NodeRecord.State.ACTIVE, versions);
         DirectoryGuard guard =

@@ -77,6 +77,9 @@ public final class DescriptorCodec {
     /// Of a table with [ComputedData], from cluster version 6 on.
     private static final int WITH_COMPUTED_DATA = 24;
 
+    /// Of a table with [TablePlacement#replicaZones], from cluster version 6 on.
+    private static final int WITH_REPLICA_ZONES = 25;
+
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
 
@@ -204,7 +207,7 @@ public final class DescriptorCodec {
             PartCodecs.ROW_SECURITY.write(table.rowSecurity(), out);
         }
         if (version >= WITH_PLACEMENT) {
-            PartCodecs.PLACEMENT.write(table.placement(), out);
+            placementCodec(version).write(table.placement(), out);
         }
         if (version >= WITH_DISABLED_KEYS) {
             writeList(table.disabledForeignKeys(), out, (oid, to) -> to.putVarLong(oid));
@@ -227,8 +230,17 @@ public final class DescriptorCodec {
         return out.toSlice();
     }
 
+    private static Codec<TablePlacement> placementCodec(int version) {
+        return version >= WITH_REPLICA_ZONES
+                ? PartCodecs.PLACEMENT
+                : PartCodecs.PLACEMENT_WITHOUT_REPLICA_ZONES;
+    }
+
     /// The oldest version that has all parts of the table.
     private static int versionOf(TableDescriptor table) {
+        if (table.placement().replicaZones() != null) {
+            return WITH_REPLICA_ZONES;
+        }
         if (!table.computed().equals(ComputedData.UNKNOWN)) {
             return WITH_COMPUTED_DATA;
         }
@@ -316,7 +328,7 @@ public final class DescriptorCodec {
                         ? PartitionCodec.INHERITANCE.read(in)
                         : Inheritance.NONE,
                 version >= WITH_ROW_SECURITY ? PartCodecs.ROW_SECURITY.read(in) : RowSecurity.NONE,
-                version >= WITH_PLACEMENT ? PartCodecs.PLACEMENT.read(in) : TablePlacement.NONE,
+                version >= WITH_PLACEMENT ? placementCodec(version).read(in) : TablePlacement.NONE,
                 version >= WITH_DISABLED_KEYS ? readList(in, ByteReader::getVarLong) : List.of(),
                 version >= WITH_CHANGED_ROWS ? in.getVarInt() : 0,
                 version >= WITH_CHECKED_MODIFIERS && in.getBoolean(),
@@ -445,12 +457,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_COMPUTED_DATA) {
+        if (version < 1 || version > WITH_REPLICA_ZONES) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_COMPUTED_DATA);
+                            + WITH_REPLICA_ZONES);
         }
         return version;
     }

@@ -59,6 +59,8 @@ final class PartCodecs {
     static final Codec<RowSecurity> ROW_SECURITY =
             Codecs.record(RowSecurity.class).with("policies", Codecs.list(POLICY));
     static final Codec<TablePlacement> PLACEMENT = Codecs.of(TablePlacement.class);
+    static final Codec<TablePlacement> PLACEMENT_WITHOUT_REPLICA_ZONES =
+            Codecs.record(TablePlacement.class).without("replicaZones", null);
 
     /// The flags of a NOT NULL constraint. All but the first are set from cluster version 6 on.
     private static final int LOCAL = 1;

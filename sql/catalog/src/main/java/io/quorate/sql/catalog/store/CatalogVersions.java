@@ -72,6 +72,7 @@ public final class CatalogVersions {
     }
 
     private void add(TableDescriptor table) {
+        required.addIf(table.placement().replicaZones() != null, ClusterFeature.REPLICA_ZONES);
         required.addIf(
                 !table.computed().equals(ComputedData.UNKNOWN), ClusterFeature.COMPUTED_DATA);
         required.addIf(

@@ -12,7 +12,9 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.Partitioning.Bound;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
@@ -365,7 +367,8 @@ public final class Parentage {
                 rest = rest.withLink(link.oid(), 0);
             }
         }
-        changes.put(table.withInheritance(rest));
+        TablePlacement placement = PlacementOptions.detached(table, schema);
+        changes.put(table.change().inheritance(rest).placement(placement).build());
         new TriggerClones(session).detach(current(table));
     }
 

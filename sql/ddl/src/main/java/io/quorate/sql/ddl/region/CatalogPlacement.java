@@ -4,61 +4,72 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.internal.Colocation;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
-import io.quorate.raftstore.internal.PlacementRules.ZoneRule;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The co-location groups and preferred zones of all databases at one version of the catalog. Immutable.
+/// The co-location groups and placement rules of all databases at one version of the catalog. Immutable.
 public final class CatalogPlacement {
-    private static final String NO_ZONE = "";
-
     private final List<ColocationGroup> groups = new ArrayList<>();
 
     /// By the first key of each member.
     private final NavigableMap<ByteSlice, ColocationGroup> groupsByMember = new TreeMap<>();
 
-    private final String clusterZone;
+    private final PlacementRule cluster;
 
     /// Each hash-sharded index, as a group of one member whose values are the buckets. Placement then spreads it bucket by bucket.
     private final List<Colocation> sharded = new ArrayList<>();
 
-    /// The keys at which the zone changes, with the zone from there on. Keys that no table has go with the table before
-    /// them, so that neighbours of one zone can share a region.
-    private final NavigableMap<ByteSlice, String> zoneBorders = new TreeMap<>();
+    /// Whether some table or database has other zones than the cluster.
+    private final boolean hasZoneBorders;
+
+    private final PlacementRules rules;
+
+    /// The keys of a table, of its separately built index, or of a database's large objects.
+    private record Storage(KeyRange keys, PlacementRule rule) {}
 
     public CatalogPlacement(Catalog catalog) {
-        clusterZone = catalog.settings().getOrDefault(TablePlacement.LEADER_ZONE, NO_ZONE);
-        Map<Long, String> zones = new HashMap<>();
+        cluster = InheritedRules.consistent(InheritedRules.ofCluster(catalog));
+        Set<PlacementRule> used = new HashSet<>(List.of(cluster));
+        List<DatabasePlacement> databases = new ArrayList<>();
         for (Schema schema : catalog.schemas()) {
             DatabasePlacement database = new DatabasePlacement(schema);
+            databases.add(database);
             groups.addAll(database.groups());
-            zones.putAll(database.zones());
+            used.add(database.rule());
+            schema.tables().forEach(table -> used.add(database.ruleOf(table)));
         }
         for (ColocationGroup group : groups) {
             group.keys().members().forEach(member -> groupsByMember.put(member.start(), group));
         }
         catalog.tables().forEach(this::addSharded);
-        if (!zones.isEmpty()) {
-            findZoneBorders(catalog, zones);
-        }
+        hasZoneBorders =
+                used.stream().anyMatch(rule -> !rule.locality().equals(cluster.locality()));
+        boolean confines = hasZoneBorders && used.stream().anyMatch(PlacementRule::isConfined);
+        rules =
+                rulesOf(
+                        used.size() == 1 ? List.of() : storagesOf(databases, confines),
+                        used.stream().mapToInt(PlacementRule::replicas).max().orElseThrow(),
+                        confines);
     }
 
     private void addSharded(TableDescriptor table) {
@@ -74,29 +85,66 @@ public final class CatalogPlacement {
         }
     }
 
-    private void findZoneBorders(Catalog catalog, Map<Long, String> zones) {
-        NavigableMap<ByteSlice, String> starts = new TreeMap<>();
-        for (TableDescriptor table : catalog.tables()) {
-            if (!table.isPartitioned()) {
-                for (KeyRange storage : Keys.ofTable(table)) {
-                    starts.put(storage.start(), zones.getOrDefault(table.oid(), clusterZone));
+    /// Lists the storages in key order. Large objects are left out where only their preferred zone could differ from their neighbours'.
+    private List<Storage> storagesOf(List<DatabasePlacement> databases, boolean confines) {
+        List<Storage> storages = new ArrayList<>();
+        for (DatabasePlacement database : databases) {
+            Schema schema = database.schema();
+            if (confines || database.rule().replicas() != cluster.replicas()) {
+                ByteSlice objects = Keys.ofLargeObjects(schema.database().oid());
+                storages.add(new Storage(KeyRange.prefix(objects), database.rule()));
+            }
+            for (TableDescriptor table : schema.tables()) {
+                if (!table.isPartitioned()) {
+                    PlacementRule rule = database.ruleOf(table);
+                    Keys.ofTable(table).forEach(keys -> storages.add(new Storage(keys, rule)));
                 }
             }
         }
-        starts.put(Keys.ROWS_END, clusterZone);
-        String previous = clusterZone;
-        for (Map.Entry<ByteSlice, String> start : starts.entrySet()) {
-            if (!start.getValue().equals(previous)) {
-                previous = start.getValue();
-                zoneBorders.put(start.getKey(), previous);
+        storages.sort(Comparator.comparing(storage -> storage.keys().start()));
+        return storages;
+    }
+
+    /// The catalog gets as many replicas as any table, because no table can be used without it.
+    ///
+    /// @param confines whether the keys of no table may hold the dropped rows of a confined one
+    private PlacementRules rulesOf(List<Storage> storages, int replicasMax, boolean confines) {
+        Map<ByteSlice, PlacementRule> borders = new TreeMap<>();
+        List<KeySpan> vacant = new ArrayList<>();
+        borders.put(ByteSlice.EMPTY, cluster.withReplicas(replicasMax));
+        Storage beyondRows = new Storage(new KeyRange(Keys.ROWS_END, null), cluster);
+        PlacementRule previous = cluster;
+        ByteSlice end = Keys.ROWS;
+        for (Storage storage : Stream.concat(storages.stream(), Stream.of(beyondRows)).toList()) {
+            ByteSlice start = storage.keys().start();
+            if (end != null && end.compareTo(start) < 0) {
+                borders.put(end, ruleBetween(previous, storage.rule()));
+                vacant.add(new KeySpan(end, start));
             }
+            borders.put(start, storage.rule());
+            previous = storage.rule();
+            end = storage.keys().end();
         }
+        return new PlacementRules(
+                Stream.concat(groups.stream().map(ColocationGroup::keys), sharded.stream())
+                        .toList(),
+                cluster,
+                borders,
+                confines ? vacant : List.of());
+    }
+
+    /// Returns the rule of the keys between two storages. They take the zones of one of them, so that neighbours can share a region.
+    /// The region of a confined storage ends with it, so that later tables are not created among its rows.
+    private PlacementRule ruleBetween(PlacementRule before, PlacementRule after) {
+        return before.isConfined() || cluster.isConfined()
+                ? after
+                : before.withReplicas(cluster.replicas());
     }
 
     /// Whether this placement of one catalog is certainly that of another too. Looks only at their differences.
     boolean survives(Catalog before, Catalog after) {
         // The keys of any table can move a border between zones.
-        if (!zoneBorders.isEmpty()
+        if (hasZoneBorders
                 || !after.settings().equals(before.settings())
                 || !after.databasesByOid().equals(before.databasesByOid())) {
             return false;
@@ -123,7 +171,7 @@ public final class CatalogPlacement {
         TableDescriptor table = catalog.table(oid);
         return table != null
                 && (table.indexes().stream().anyMatch(index -> index.hashBuckets() > 0)
-                        || DatabasePlacement.mayHaveGroupOrZone(table, catalog.schema(database)));
+                        || DatabasePlacement.mayHaveGroupOrRule(table, catalog.schema(database)));
     }
 
     public List<ColocationGroup> groups() {
@@ -153,22 +201,15 @@ public final class CatalogPlacement {
 
     /// The preferred zone of a key; null for none.
     public @Nullable String zoneAt(ByteSlice key) {
-        Map.Entry<ByteSlice, String> border = zoneBorders.floorEntry(key);
-        String zone = border == null ? clusterZone : border.getValue();
-        return zone.equals(NO_ZONE) ? null : zone;
+        return rules.ruleAt(key).leaderZone();
     }
 
-    PlacementRules rules() {
-        List<ZoneRule> rules = new ArrayList<>();
-        zoneBorders.forEach((start, zone) -> {
-            if (!zone.equals(clusterZone)) {
-                rules.add(new ZoneRule(new KeySpan(start, zoneBorders.higherKey(start)), zone));
-            }
-        });
-        return new PlacementRules(
-                Stream.concat(groups.stream().map(ColocationGroup::keys), sharded.stream())
-                        .toList(),
-                clusterZone.equals(NO_ZONE) ? null : clusterZone,
-                rules);
+    /// Returns the rule of a table that holds rows.
+    public PlacementRule ruleOf(TableDescriptor table) {
+        return rules.ruleAt(Keys.ofIndex(table, table.primary()).start());
+    }
+
+    public PlacementRules rules() {
+        return rules;
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl.region;
 
 import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -20,14 +21,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Derives the co-location groups of one database, and the preferred zones of its tables.
+/// Derives the co-location groups of one database, and the placement rules of its tables.
 ///
 /// Tables are linked by foreign keys between the first columns of their primary keys, and by labels. A partitioned table
-/// holds no keys, but passes a link on to its partitions. Linked tables form one group for each preferred zone.
+/// holds no keys, but passes a link on to its partitions. Linked tables form one group for each [locality][PlacementRule#locality].
 final class DatabasePlacement {
     /// Every slice costs a region for each member. Tables beyond this stay out, old partitions first.
     static final int MEMBERS_MAX = 256;
@@ -46,7 +46,8 @@ final class DatabasePlacement {
     /// By oid.
     private final Map<Long, Candidate> candidates = new LinkedHashMap<>();
 
-    private final Map<Long, String> zones = new HashMap<>();
+    private final PlacementRule ofDatabase;
+    private final Map<Long, PlacementRule> rules = new HashMap<>();
     private final List<ColocationGroup> groups = new ArrayList<>();
     private final Set<Long> beyondLimit = new HashSet<>();
 
@@ -88,6 +89,7 @@ final class DatabasePlacement {
 
     DatabasePlacement(Schema schema) {
         this.schema = schema;
+        ofDatabase = InheritedRules.ofDatabase(schema);
         for (TableDescriptor table : schema.tables()) {
             if (!Schema.isTemporary(table.schema())) {
                 consider(table);
@@ -102,6 +104,10 @@ final class DatabasePlacement {
         linked.values().forEach(this::divideByZone);
     }
 
+    Schema schema() {
+        return schema;
+    }
+
     List<ColocationGroup> groups() {
         return groups;
     }
@@ -111,9 +117,13 @@ final class DatabasePlacement {
         return beyondLimit.contains(table.oid());
     }
 
-    /// By the oid of the table. A table without an entry follows the cluster.
-    Map<Long, String> zones() {
-        return zones;
+    /// The rule of the database itself, which its large objects have.
+    PlacementRule rule() {
+        return InheritedRules.consistent(ofDatabase);
+    }
+
+    PlacementRule ruleOf(TableDescriptor table) {
+        return InheritedRules.consistent(rules.getOrDefault(table.oid(), ofDatabase));
     }
 
     /// The table's parameters, with those that it has from the tables that it is a partition of.
@@ -137,9 +147,11 @@ final class DatabasePlacement {
                         type, table.primary().orders().getFirst().localeFor(type));
     }
 
-    /// False if the table has no group or zone, and no effect on those of other tables.
-    static boolean mayHaveGroupOrZone(TableDescriptor table, Schema schema) {
-        return schema.database().settings().containsKey(TablePlacement.LEADER_ZONE)
+    /// False if the table has no group or rule, and no effect on those of other tables.
+    static boolean mayHaveGroupOrRule(TableDescriptor table, Schema schema) {
+        return schema.database().settings().keySet().stream()
+                        .anyMatch(TablePlacement.RULE::contains)
+                || Hierarchy.lineage(table, schema).stream().anyMatch(each -> each.replicas() > 0)
                 || !optionsOf(table, schema).equals(TablePlacement.NONE)
                 || table.secondary().stream()
                         .anyMatch(index -> hasFirstColumn(table, index.columnIds()))
@@ -158,13 +170,7 @@ final class DatabasePlacement {
 
     private void consider(TableDescriptor table) {
         TablePlacement options = optionsOf(table, schema);
-        String zone = options.leaderZone();
-        if (zone == null) {
-            zone = schema.database().settings().getOrDefault(TablePlacement.LEADER_ZONE, "");
-        }
-        if (!zone.isEmpty()) {
-            zones.put(table.oid(), zone);
-        }
+        rules.put(table.oid(), InheritedRules.ofTable(table, schema, ofDatabase));
         ColocatedKeys.KeyType type = keyTypeOf(table);
         if (type != null && !Boolean.FALSE.equals(options.colocate())) {
             candidates.put(table.oid(), new Candidate(table, options, type));
@@ -213,7 +219,8 @@ final class DatabasePlacement {
         }
     }
 
-    /// Tables without a zone of their own follow the only zone among the linked tables, or of several the root's.
+    /// Tables without a zone of their own follow the only zone among the linked tables, or of several the root's. That holds only for the
+    /// preferred zone: a table is not confined because a linked one is.
     private void divideByZone(List<Candidate> linked) {
         linked.sort(ROOT_FIRST);
         List<String> named =
@@ -224,13 +231,13 @@ final class DatabasePlacement {
                         .toList();
         String followed =
                 named.size() == 1 ? named.getFirst() : linked.getFirst().options.leaderZone();
-        Map<Optional<String>, List<Candidate>> byZone = new LinkedHashMap<>();
+        Map<PlacementRule, List<Candidate>> byZone = new LinkedHashMap<>();
         for (Candidate each : linked) {
             if (followed != null && each.options.leaderZone() == null) {
-                zones.put(each.table.oid(), followed);
+                rules.computeIfPresent(
+                        each.table.oid(), (_, rule) -> rule.withLeaderZone(followed));
             }
-            Optional<String> zone = Optional.ofNullable(zones.get(each.table.oid()));
-            byZone.computeIfAbsent(zone, _ -> new ArrayList<>()).add(each);
+            byZone.computeIfAbsent(ruleOf(each.table).locality(), _ -> new ArrayList<>()).add(each);
         }
         byZone.values().forEach(this::addGroup);
     }

@@ -1,15 +1,11 @@
 package io.quorate.sql.ddl.region;
 
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.ddl.schema.TableSelection;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the placement of the committed catalog that it was last asked about.
 public final class PlacementCache {
-    private final TableSelection replicated = new TableSelection(TableReplicas::exceedsDefault);
     private volatile @Nullable Entry last;
 
     private record Entry(Catalog catalog, CatalogPlacement placement, PlacementRules rules) {}
@@ -21,10 +17,6 @@ public final class PlacementCache {
     /// The same instance until a change of the catalog changes the rules.
     public PlacementRules rulesOf(Catalog catalog) {
         return entryOf(catalog).rules();
-    }
-
-    public ReplicaPolicy replicasOf(Catalog catalog) {
-        return TableReplicas.policyOf(replicated.in(catalog));
     }
 
     private Entry entryOf(Catalog catalog) {
@@ -45,14 +37,8 @@ public final class PlacementCache {
                 new Entry(
                         catalog,
                         placement,
-                        known != null && areAlike(known.rules(), rules) ? known.rules() : rules);
+                        known != null && known.rules().areLike(rules) ? known.rules() : rules);
         last = entry;
         return entry;
-    }
-
-    private static boolean areAlike(PlacementRules one, PlacementRules other) {
-        return one.colocations().equals(other.colocations())
-                && one.zones().equals(other.zones())
-                && Objects.equals(one.clusterZone(), other.clusterZone());
     }
 }

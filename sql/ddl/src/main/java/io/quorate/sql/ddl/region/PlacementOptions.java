@@ -3,6 +3,8 @@ package io.quorate.sql.ddl.region;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.PlacementRule;
+import io.quorate.raftstore.internal.ZonePaths;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
@@ -13,18 +15,22 @@ import io.quorate.tso.api.ClusterNodes;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and checks the storage parameters of a [TablePlacement].
+/// Reads and checks the storage parameters of a [TablePlacement], and the settings that make up a placement rule.
 public final class PlacementOptions {
     /// Of a label or a zone.
     private static final int NAME_CHARS_MAX = 255;
+
+    private static final int REPLICA_ZONES_MAX = 32;
 
     private static final Set<String> NAMES =
             Set.of(
                     TablePlacement.COLOCATE,
                     TablePlacement.COLOCATION_GROUP,
-                    TablePlacement.LEADER_ZONE);
+                    TablePlacement.LEADER_ZONE,
+                    TablePlacement.REPLICA_ZONES);
 
     private PlacementOptions() {}
 
@@ -38,10 +44,12 @@ public final class PlacementOptions {
         Option colocate = find(TablePlacement.COLOCATE, options);
         Option group = find(TablePlacement.COLOCATION_GROUP, options);
         Option zone = find(TablePlacement.LEADER_ZONE, options);
+        Option zones = find(TablePlacement.REPLICA_ZONES, options);
         return new TablePlacement(
                 colocate == null ? current.colocate() : Boolean.valueOf(colocate.flag()),
                 group == null ? current.colocationGroup() : nameIn(group),
-                zone == null ? current.leaderZone() : nameIn(zone));
+                zone == null ? current.leaderZone() : nameIn(zone),
+                zones == null ? current.replicaZones() : normalZones(zones.text()));
     }
 
     /// The parameters after RESET of the options.
@@ -50,7 +58,34 @@ public final class PlacementOptions {
         return new TablePlacement(
                 names.contains(TablePlacement.COLOCATE) ? null : current.colocate(),
                 names.contains(TablePlacement.COLOCATION_GROUP) ? null : current.colocationGroup(),
-                names.contains(TablePlacement.LEADER_ZONE) ? null : current.leaderZone());
+                names.contains(TablePlacement.LEADER_ZONE) ? null : current.leaderZone(),
+                names.contains(TablePlacement.REPLICA_ZONES) ? null : current.replicaZones());
+    }
+
+    /// Returns the parameters of a partition that leaves its table. It keeps the `replica_zones` that it had from there, so that its
+    /// rows are not copied to other zones unasked.
+    public static TablePlacement detached(TableDescriptor partition, Schema schema) {
+        return partition
+                .placement()
+                .withReplicaZones(DatabasePlacement.optionsOf(partition, schema).replicaZones());
+    }
+
+    /// Checks one of the [settings of a rule][TablePlacement#RULE], and returns its normal form. The empty text stands for no zones.
+    public static String acceptSetting(
+            String name, String value, ClusterMeta meta, Consumer<String> warnings) {
+        if (name.equals(TablePlacement.REPLICAS)) {
+            return Integer.toString(TableReplicas.checked(value, meta));
+        }
+        if (value.isEmpty()) {
+            return value;
+        }
+        if (name.equals(TablePlacement.LEADER_ZONE)) {
+            checkZone(value, meta, warnings);
+            return value;
+        }
+        String zones = normalZones(value);
+        checkRoom(new PlacementRule(0, InheritedRules.zonesIn(zones), null), meta, warnings);
+        return zones;
     }
 
     /// Refuses the parameters for a temporary table, and warns of new ones that have no effect yet. Those are no errors,
@@ -63,11 +98,14 @@ public final class PlacementOptions {
         if (Schema.isTemporary(table.schema()) && !now.equals(TablePlacement.NONE)) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "cannot set the co-location or preferred zone of a temporary table");
+                    "cannot set the co-location or zones of a temporary table");
         }
         String zone = now.leaderZone();
         if (zone != null && !zone.equals(before.leaderZone())) {
             checkZone(zone, meta, message -> session.warn("01000", message));
+        }
+        if (zone != null || now.replicaZones() != null || table.replicas() > 0) {
+            checkRule(table, meta, session);
         }
         String label = now.colocationGroup();
         if (label != null && !label.equals(before.colocationGroup())) {
@@ -81,14 +119,71 @@ public final class PlacementOptions {
         }
     }
 
+    private static void checkRule(TableDescriptor table, ClusterMeta meta, DdlSession session) {
+        Schema schema = session.changes().known();
+        PlacementRule rule =
+                InheritedRules.ofTable(table, schema, InheritedRules.ofDatabase(schema));
+        checkRoom(rule, meta, message -> session.warn("01000", message));
+        if (table.placement().leaderZone() != null
+                && !InheritedRules.consistent(rule).equals(rule)) {
+            session.warn(
+                    "01000",
+                    "zone \"%s\" cannot lead table \"%s\" while it is outside its replica_zones"
+                            .formatted(rule.leaderZone(), table.name()));
+        }
+    }
+
+    /// Warns if the zones of a rule have fewer nodes than it has replicas.
+    private static void checkRoom(PlacementRule rule, ClusterMeta meta, Consumer<String> warnings) {
+        if (!rule.isConfined()) {
+            return;
+        }
+        ClusterNodes membership = meta.membership();
+        int nodes =
+                membership == null ? 0 : TableReplicas.admittedBy(rule, membership.map()).size();
+        int replicas = TableReplicas.countOf(rule);
+        if (nodes < replicas) {
+            warnings.accept(
+                    "%d replicas need %d nodes in \"%s\", which has %d; the other replicas are kept elsewhere"
+                            .formatted(
+                                    replicas,
+                                    replicas,
+                                    String.join(",", rule.replicaZones()),
+                                    nodes));
+        }
+    }
+
+    /// Returns a value of `replica_zones` without spaces around its zones, and without repeated ones. Throws 22023.
+    private static String normalZones(String text) {
+        List<String> zones =
+                Stream.of(text.split(",", REPLICA_ZONES_MAX + 1)).map(String::strip).toList();
+        if (zones.size() > REPLICA_ZONES_MAX) {
+            throw invalid(
+                    "parameter \"replica_zones\" has at most " + REPLICA_ZONES_MAX + " zones");
+        }
+        for (String zone : zones) {
+            requireShort(TablePlacement.REPLICA_ZONES, zone);
+            boolean isAll = zones.size() == 1 && zone.equals(TablePlacement.ALL_ZONES);
+            if (!isAll
+                    && Stream.of(zone.split("/", -1))
+                            .anyMatch(level ->
+                                    level.isEmpty() || level.equals(TablePlacement.ALL_ZONES))) {
+                throw invalid("invalid zone in parameter \"replica_zones\": \"" + zone + "\"")
+                        .withHint("Give zones such as 'eu, us/east', or '*' alone for all.");
+            }
+        }
+        return String.join(",", zones.stream().distinct().toList());
+    }
+
     /// Throws 22023 for a name that is too long, and warns of a zone that no node has.
-    public static void checkZone(String zone, ClusterMeta meta, Consumer<String> warnings) {
+    private static void checkZone(String zone, ClusterMeta meta, Consumer<String> warnings) {
         requireShort(TablePlacement.LEADER_ZONE, zone);
         ClusterNodes membership = meta.membership();
         if (membership == null
                 || membership.status().stream()
                         .map(NodeStatus::node)
-                        .noneMatch(node -> node.isMember() && node.zone().equals(zone))) {
+                        .noneMatch(
+                                node -> node.isMember() && ZonePaths.contains(zone, node.zone()))) {
             warnings.accept("no node is in zone \"" + zone + "\"; it has no effect until one is");
         }
     }

@@ -9,6 +9,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
@@ -178,7 +179,7 @@ public final class RegionAdmin {
         }
     }
 
-    /// Deals the slices of the tables' groups out to all live nodes in turn. The tables' other regions, and those of a group
+    /// Deals the slices of the tables' groups out to all live nodes of their zones in turn. The tables' other regions, and those of a group
     /// that is not cut into slices, are spread over the nodes that have them.
     public void scatter(List<TableDescriptor> tables, DdlSession session) {
         Map<RegionId, Move> moves = new LinkedHashMap<>();
@@ -216,7 +217,8 @@ public final class RegionAdmin {
         if (slices.partsOf(KeyRange.ALL).getFirst().sliced().cuts.isEmpty()) {
             return List.of();
         }
-        List<NodeId> nodes = liveNodes();
+        List<NodeId> nodes =
+                liveNodes(placement(session).ruleOf(group.members().getFirst().table()));
         List<Move> moves = new ArrayList<>();
         for (RegionDescriptor region :
                 regionsOf(group.ownedMembers(session).stream().map(Member::range).toList())) {
@@ -226,8 +228,8 @@ public final class RegionAdmin {
         return moves;
     }
 
-    /// In order of id. All members where their state is unknown.
-    private List<NodeId> liveNodes() {
+    /// The live nodes that a rule admits, in order of id. All members where there is none, or their state is unknown.
+    private List<NodeId> liveNodes(PlacementRule rule) {
         ClusterNodes membership = meta.membership();
         List<NodeId> live =
                 membership == null
@@ -236,6 +238,7 @@ public final class RegionAdmin {
                                 .filter(each ->
                                         each.liveness() == NodeStatus.Liveness.LIVE
                                                 && each.node().state() == NodeRecord.State.ACTIVE)
+                                .filter(each -> rule.admits(each.node().zone()))
                                 .map(each -> each.node().id())
                                 .toList();
         return (live.isEmpty() ? meta.nodes() : live).stream().sorted().toList();
@@ -248,6 +251,9 @@ public final class RegionAdmin {
             @Nullable Long node,
             DdlSession session) {
         NodeId target = node == null ? Unpinned.ANYWHERE : member(node);
+        if (node != null) {
+            requireAdmitted(target, table, session);
+        }
         List<KeyRange> ranges = Keys.ofIndexes(table);
         if (key != null) {
             ByteSlice start = keyOf(table, key, session);
@@ -259,6 +265,22 @@ public final class RegionAdmin {
             carryOut(moves, session);
         } else {
             moves.forEach(this::ask);
+        }
+    }
+
+    private void requireAdmitted(NodeId target, TableDescriptor table, DdlSession session) {
+        ClusterNodes membership = meta.membership();
+        NodeRecord node = membership == null ? null : membership.map().nodes().get(target);
+        Schema schema = session.changes().known();
+        PlacementRule rule =
+                InheritedRules.ofTable(table, schema, InheritedRules.ofDatabase(schema));
+        if (node != null && !rule.admits(node.zone())) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "node %d is outside the replica_zones of table \"%s\""
+                                    .formatted(target.value(), table.name()))
+                    .withHint(
+                            "Choose a node in \"" + String.join(",", rule.replicaZones()) + "\".");
         }
     }
 

@@ -2,17 +2,16 @@ package io.quorate.sql.ddl.region;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.raftstore.api.KeySpan;
-import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.row.Keys;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The boundaries that tables need: those of SPLIT AT, for as long as the table or index keeps its keys, and those
-/// between different numbers of replicas or preferred zones.
+/// between different placement rules.
 ///
 /// @param catalogs gives null until this node has loaded one; then nothing merges
 public record TableBoundaries(Supplier<@Nullable Catalog> catalogs, PlacementCache placements)
@@ -28,12 +27,9 @@ public record TableBoundaries(Supplier<@Nullable Catalog> catalogs, PlacementCac
                 && (placement.isEndOfMember(right.start()) || isInUse(catalog, right.start()))) {
             return false;
         }
-        if (!Objects.equals(placement.zoneAt(left.start()), placement.zoneAt(right.start()))) {
-            return false;
-        }
-        ReplicaPolicy replicas = placements.replicasOf(catalog);
-        return replicas.replicasOf(new KeySpan(left.start(), left.end()))
-                == replicas.replicasOf(new KeySpan(right.start(), right.end()));
+        PlacementRules rules = placement.rules();
+        return rules.ruleOf(new KeySpan(left.start(), left.end()))
+                .equals(rules.ruleOf(new KeySpan(right.start(), right.end())));
     }
 
     private static boolean isInUse(Catalog catalog, ByteSlice key) {

@@ -1,29 +1,26 @@
 package io.quorate.sql.ddl.region;
 
-import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
-import io.quorate.raftstore.api.ReplicaPolicy;
-import io.quorate.region.api.KeyRange;
-import io.quorate.sql.catalog.Catalog;
+import io.quorate.raftstore.internal.PlacementRule;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.parse.ast.Option;
-import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 
 /// The storage parameter `replicas`. It is part of the table's descriptor, so it changes with the transaction and
 /// follows the table through TRUNCATE, rewrites and new indexes.
 public final class TableReplicas {
-    private static final String PARAMETER = "replicas";
-    private static final int DEFAULT = PlacementConfig.STANDARD.replicas();
+    private static final String PARAMETER = TablePlacement.REPLICAS;
+    static final int DEFAULT = PlacementConfig.STANDARD.replicas();
 
     private TableReplicas() {}
 
@@ -47,36 +44,50 @@ public final class TableReplicas {
         return others(options).size() < options.size() ? 0 : current;
     }
 
-    static boolean exceedsDefault(TableDescriptor table) {
-        return table.replicas() > DEFAULT;
+    /// Returns the number of replicas that a rule stands for.
+    public static int countOf(PlacementRule rule) {
+        return Math.max(DEFAULT, rule.replicas());
     }
 
-    /// The catalog gets as many replicas as any table, because no table can be used without it.
-    ///
-    /// @param tables all that [exceed the default][#exceedsDefault]
-    static ReplicaPolicy policyOf(Collection<TableDescriptor> tables) {
-        List<ReplicaPolicy.Rule> rules = new ArrayList<>();
-        for (TableDescriptor table : tables) {
-            for (KeyRange range : Keys.ofTable(table)) {
-                rules.add(
-                        new ReplicaPolicy.Rule(
-                                new KeySpan(range.start(), range.end()), table.replicas()));
+    /// Begins to decommission a node. Throws 55000 if too few would remain for some rule, in the cluster or in the rule's zones.
+    public static void decommission(NodeId node, PlacementRules rules, ClusterNodes membership) {
+        ClusterMap map = membership.currentMap();
+        List<NodeId> staying =
+                membership.status().stream()
+                        .filter(each -> each.liveness() == NodeStatus.Liveness.LIVE)
+                        .map(each -> each.node().id())
+                        .filter(id -> !id.equals(node))
+                        .toList();
+        for (PlacementRule rule : rules.distinct()) {
+            List<NodeId> admitted = admittedBy(rule, map);
+            long remaining = admitted.stream().filter(staying::contains).count();
+            // A rule that cannot be met as it is does not stand in the way.
+            if (rule.isConfined()
+                    && admitted.contains(node)
+                    && admitted.size() >= countOf(rule)
+                    && remaining < countOf(rule)) {
+                throw new QuorateException(
+                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "cannot decommission node %d: %d replicas in \"%s\" need %d live nodes there, and %d would remain"
+                                        .formatted(
+                                                node.value(),
+                                                countOf(rule),
+                                                String.join(",", rule.replicaZones()),
+                                                countOf(rule),
+                                                remaining))
+                        .withHint(
+                                "Add or start a node in these zones first, or change replica_zones.");
             }
         }
-        if (!rules.isEmpty()) {
-            rules.add(
-                    new ReplicaPolicy.Rule(new KeySpan(ByteSlice.EMPTY, Keys.ROWS), maxOf(tables)));
-        }
-        return new ReplicaPolicy(rules);
+        membership.decommission(node, Math.max(DEFAULT, rules.replicasMax()));
     }
 
-    /// The most replicas that any data is to have.
-    public static int maxOf(Catalog schema) {
-        return maxOf(schema.tables());
-    }
-
-    private static int maxOf(Collection<TableDescriptor> tables) {
-        return tables.stream().mapToInt(TableDescriptor::replicas).reduce(DEFAULT, Math::max);
+    /// Lists the active nodes that a rule lets hold replicas.
+    static List<NodeId> admittedBy(PlacementRule rule, ClusterMap map) {
+        return map.nodes().values().stream()
+                .filter(node -> node.state() == NodeRecord.State.ACTIVE && rule.admits(node.zone()))
+                .map(NodeRecord::id)
+                .toList();
     }
 
     /// A temporary table is in no other node's schema, so placement would not see its parameter.
@@ -89,9 +100,19 @@ public final class TableReplicas {
     }
 
     private static int checked(Option option, ClusterMeta meta) {
-        String text = option.text();
+        try {
+            return checked(option.text(), meta);
+        } catch (QuorateException invalid) {
+            throw invalid.withPosition(option.position());
+        }
+    }
+
+    /// Reads a number of replicas. Throws 22023 unless the cluster can have that many.
+    static int checked(String text, ClusterMeta meta) {
         if (!text.matches("[0-9]{1,9}") || Integer.parseInt(text) < DEFAULT) {
-            throw invalid("invalid value for parameter \"replicas\": " + text, option)
+            throw new QuorateException(
+                            ErrorCode.INVALID_PARAMETER_VALUE,
+                            "invalid value for parameter \"replicas\": " + text)
                     .withHint("Give a whole number from " + DEFAULT + " to the number of nodes.");
         }
         int replicas = Integer.parseInt(text);
@@ -101,10 +122,10 @@ public final class TableReplicas {
                         ? meta.nodes().size()
                         : membership.currentMap().nodesIn(NodeRecord.State.ACTIVE).size();
         if (replicas > nodes) {
-            throw invalid(
+            throw new QuorateException(
+                            ErrorCode.INVALID_PARAMETER_VALUE,
                             "%d replicas need %d nodes, but the cluster has %d"
-                                    .formatted(replicas, replicas, nodes),
-                            option)
+                                    .formatted(replicas, replicas, nodes))
                     .withHint("Add nodes with `quorate node --join` first.");
         }
         return replicas;

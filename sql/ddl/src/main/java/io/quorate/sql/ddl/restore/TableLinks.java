@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.schema.DdlSession;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,10 @@ record TableLinks(Schema past, Set<Long> restored, DdlSession session) {
         }
         return table.change()
                 .inheritance(rest)
+                .placement(
+                        parents.isEmpty()
+                                ? PlacementOptions.detached(table, past)
+                                : table.placement())
                 .triggers(table.triggers().stream().filter(this::isOfMember).toList())
                 .build();
     }

@@ -28,6 +28,8 @@ public final class ClusterSettings {
     private static final long COPY_MEGABYTES_DEFAULT = 64;
     private static final NumberRule RATE = new NumberRule(true, "MB", 1, 1 << 20);
 
+    private static final NumberRule REPLICAS = new NumberRule(true, "", 3, Integer.MAX_VALUE);
+
     /// By lower-case name.
     static final Map<String, SettingDefinition> ALL =
             Stream.concat(
@@ -35,6 +37,11 @@ public final class ClusterSettings {
                                     define(HISTORY_RETENTION, "10min", RETENTION),
                                     define(AgeLimit.SETTING, "1d", AGE),
                                     define(COPY_RATE, COPY_MEGABYTES_DEFAULT + "MB", RATE),
+                                    define(TablePlacement.REPLICAS, "3", REPLICAS),
+                                    define(
+                                            TablePlacement.REPLICA_ZONES,
+                                            "",
+                                            ValueRule.Input::value),
                                     define(TablePlacement.LEADER_ZONE, "", ValueRule.Input::value)),
                             LogSettings.DEFINITIONS.stream())
                     .collect(Collectors.toUnmodifiableMap(SettingDefinition::name, each -> each));
@@ -69,7 +76,7 @@ public final class ClusterSettings {
                                         name, value, definition.defaultValue(), warnings));
     }
 
-    /// The value for the sessions of a database; null for the default. Only `leader_zone` can be set for one database.
+    /// The value for the sessions of a database; null for the default. Only the placement rule can be set for one database.
     public static @Nullable String valueOf(String name, Catalog catalog, long databaseOid) {
         DatabaseDescriptor database = catalog.database(databaseOid);
         String own = database == null ? null : database.settings().get(name);

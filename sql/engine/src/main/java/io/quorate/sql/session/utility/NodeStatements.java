@@ -13,6 +13,7 @@ import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.ddl.legacy.ComputedDataUpgrade;
+import io.quorate.sql.ddl.region.CatalogPlacement;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.DrainWire;
@@ -205,7 +206,8 @@ final class NodeStatements {
         }
         NodeId node = new NodeId(alter.node());
         if (alter.decommission()) {
-            membership.decommission(node, TableReplicas.maxOf(visibleSchema.schema().catalog()));
+            CatalogPlacement placement = new CatalogPlacement(visibleSchema.schema().catalog());
+            TableReplicas.decommission(node, placement.rules(), membership);
         } else {
             membership.recommission(node);
         }

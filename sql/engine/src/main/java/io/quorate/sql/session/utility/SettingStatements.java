@@ -69,20 +69,18 @@ final class SettingStatements {
             throw DdlErrors.unsupported("a default for \"" + name + "\"", change.position());
         }
         String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
-        if (ofDatabase && value != null && name.equalsIgnoreCase(TablePlacement.LEADER_ZONE)) {
-            checkZone(value);
+        String key = name.toLowerCase(Locale.ROOT);
+        if (ofDatabase && value != null && TablePlacement.RULE.contains(key)) {
             Map<String, String> changed = new LinkedHashMap<>(defaults);
-            changed.put(TablePlacement.LEADER_ZONE, value);
+            changed.put(key, acceptPlacement(key, value));
             return changed;
         }
         return changedClauses(defaults, change);
     }
 
-    /// The empty name stands for no zone.
-    private void checkZone(String zone) {
-        if (!zone.isEmpty()) {
-            PlacementOptions.checkZone(zone, meta, message -> session.warn("01000", message));
-        }
+    private String acceptPlacement(String name, String value) {
+        return PlacementOptions.acceptSetting(
+                name, value, meta, message -> session.warn("01000", message));
     }
 
     /// The same for the SET clauses of a routine, which may also choose a role.
@@ -115,8 +113,8 @@ final class SettingStatements {
             catalog.settings().keySet().forEach(each -> changed.put(each, null));
         } else {
             String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
-            if (value != null && name.equals(TablePlacement.LEADER_ZONE)) {
-                checkZone(value);
+            if (value != null && TablePlacement.RULE.contains(name)) {
+                value = acceptPlacement(name, value);
             }
             if (!settings.onlyTunes(name)) {
                 changed.put(

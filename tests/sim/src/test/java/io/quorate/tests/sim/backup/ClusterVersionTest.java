@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.codec.VersionRange;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,14 @@ final class ClusterVersionTest {
                 source.sql("CREATE TABLE t (k int) WITH (colocate = off, leader_zone = a)");
                 source.sql("ALTER DATABASE quorate SET leader_zone = b");
                 source.sql("ALTER SYSTEM SET leader_zone = c");
+                for (String later :
+                        List.of(
+                                "ALTER TABLE t SET (replica_zones = a)",
+                                "ALTER DATABASE quorate SET replica_zones = a",
+                                "ALTER SYSTEM SET replicas = 3")) {
+                    assertThatThrownBy(() -> source.sql(later))
+                            .hasMessageEndingWith("needs cluster version 6");
+                }
                 source.backup(directory, false, Duration.ZERO);
                 return true;
             });
@@ -29,6 +38,32 @@ final class ClusterVersionTest {
                         .containsExactly("colocate=off", "leader_zone=a");
                 assertThat(same.sql("SHOW leader_zone")).containsExactly("b");
                 assertThat(same.sql(0, "postgres", "SHOW leader_zone")).containsExactly("c");
+                return true;
+            });
+        }
+    }
+
+    @Test
+    void aBackupCarriesThePlacementRules(@TempDir Path directory) {
+        try (BackupCluster source = new BackupCluster(0, 0)) {
+            source.client(() -> {
+                source.sql("CREATE TABLE t (k int) WITH (replica_zones = 'eu/a, eu/b')");
+                source.sql("ALTER DATABASE quorate SET replica_zones = eu");
+                source.sql("ALTER SYSTEM SET replica_zones = 'eu, us'");
+                source.backup(directory, false, Duration.ZERO);
+                return true;
+            });
+        }
+        try (BackupCluster target = new BackupCluster(1, 1)) {
+            target.client(() -> {
+                target.restore(directory, null);
+                assertThat(
+                                target.sql(
+                                        "SELECT unnest(reloptions) FROM pg_class WHERE relname = 't'"))
+                        .containsExactly("replica_zones=eu/a,eu/b");
+                assertThat(target.sql("SHOW replica_zones")).containsExactly("eu");
+                assertThat(target.sql(0, "postgres", "SHOW replica_zones"))
+                        .containsExactly("eu,us");
                 return true;
             });
         }

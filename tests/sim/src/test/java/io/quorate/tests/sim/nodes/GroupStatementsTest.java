@@ -2,15 +2,18 @@ package io.quorate.tests.sim.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
-import io.quorate.raftstore.internal.PlacementRules.ZoneRule;
 import io.quorate.region.SplitConfig;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SqlConversation;
 import java.util.List;
+import java.util.NavigableMap;
 import org.junit.jupiter.api.Test;
 
 /// What SQL tells placement about co-location groups and zones, and how it places groups by hand.
@@ -122,12 +125,14 @@ class GroupStatementsTest extends SqlOnNodes {
         createShop();
         assertThat(notices("ALTER SYSTEM SET leader_zone = 'world'"))
                 .containsExactly("no node is in zone \"world\"; it has no effect until one is");
-        assertThat(rules().clusterZone()).isEqualTo("world");
-        assertThat(rules().zones()).isEmpty();
+        assertThat(rules().cluster().leaderZone()).isEqualTo("world");
+        assertThat(borders()).isEmpty();
         run(1, "ALTER DATABASE quorate SET leader_zone = 'eu'");
         assertThat(notices("SELECT 1")).isEmpty();
         assertThat(sql(2, "SHOW leader_zone")).isEqualTo("eu");
-        assertThat(rules().zones()).extracting(ZoneRule::zone).containsExactly("eu");
+        assertThat(borders().values())
+                .extracting(PlacementRule::leaderZone)
+                .containsExactly("eu", "world");
         assertThat(sql(1, "SET leader_zone = 'us'")).startsWith("55P02");
         assertThat(sql(1, "ALTER ROLE quorate SET leader_zone = 'us'")).startsWith("55P02");
         assertThat(
@@ -147,10 +152,12 @@ class GroupStatementsTest extends SqlOnNodes {
         assertThat(zones()).isEqualTo("lines us\norders asia\nt eu\ntenants asia");
         assertThat(members()).isEqualTo("tenants by_day orders tenants");
 
-        List<ZoneRule> rules = rules().zones();
-        assertThat(rules).extracting(ZoneRule::zone).containsExactly("eu", "asia", "us");
-        KeyRange eu = new KeyRange(rules.get(0).keys().start(), rules.get(0).keys().end());
-        KeyRange asia = new KeyRange(rules.get(1).keys().start(), rules.get(1).keys().end());
+        assertThat(borders().values())
+                .extracting(PlacementRule::leaderZone)
+                .containsExactly("eu", "asia", "us", "world");
+        List<ByteSlice> starts = List.copyOf(borders().keySet());
+        KeyRange eu = new KeyRange(starts.get(0), starts.get(1));
+        KeyRange asia = new KeyRange(starts.get(1), starts.get(2));
         assertThat(engines.mergePolicyOf(new NodeId(1)).allows(eu, asia, false)).isFalse();
         run(
                 1,
@@ -159,6 +166,80 @@ class GroupStatementsTest extends SqlOnNodes {
                 "ALTER DATABASE quorate RESET leader_zone");
         assertThat(engines.mergePolicyOf(new NodeId(1)).allows(eu, asia, false)).isTrue();
         assertThat(sql(2, "SHOW leader_zone")).isEqualTo("world");
+    }
+
+    @Test
+    void eachPartOfARuleComesFromTheNarrowestLevelThatSetsIt() {
+        join(new NodeId(4), new NodeId(5));
+        run(
+                1,
+                "ALTER SYSTEM SET replicas = 4",
+                "ALTER SYSTEM SET leader_zone = 'us/a'",
+                "ALTER DATABASE quorate SET replica_zones = us, zone0",
+                "CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id) WITH (replica_zones = ' eu , eu ')",
+                "CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1)",
+                "CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2) WITH (replica_zones = '*', replicas = 3)",
+                "CREATE TABLE p3 (id int PRIMARY KEY)",
+                "ALTER TABLE p ATTACH PARTITION p3 FOR VALUES IN (3)",
+                "ALTER TABLE p3 SET (leader_zone = 'eu/b')",
+                "ALTER TABLE p DETACH PARTITION p1");
+        run(1, "BEGIN", "ALTER TABLE t SET (replica_zones = ap)", "ROLLBACK");
+        String inherited =
+                "SELECT table_name, replicas, replica_zones, leader_zone FROM quorate_internal.placement ORDER BY 1";
+        assertThat(sql(2, inherited).lines())
+                .containsExactly(
+                        "p1 4 eu null",
+                        "p2 3 null us/a",
+                        "p3 4 eu eu/b",
+                        "t 4 us,zone0 us/a",
+                        "null 4 null us/a");
+        assertThat(sql(2, "SHOW replica_zones")).isEqualTo("us,zone0");
+        run(1, "ALTER DATABASE quorate SET replicas = 5", "ALTER TABLE p RESET (replica_zones)");
+        assertThat(sql(2, inherited).lines())
+                .contains("p1 5 eu null", "p3 5 us,zone0 null", "null 5 null us/a");
+        assertThat(engines.policyOf(new NodeId(1)).replicasMax()).isEqualTo(5);
+        run(1, "ALTER DATABASE quorate RESET ALL", "ALTER SYSTEM RESET replicas");
+        assertThat(sql(2, inherited).lines()).contains("t 3 null us/a");
+    }
+
+    @Test
+    void aRuleThatCannotBeMetIsReportedAndBadOnesAreRefused() {
+        createShop();
+        assertThat(notices("ALTER TABLE lines SET (replica_zones = eu)"))
+                .containsExactly(
+                        "3 replicas need 3 nodes in \"eu\", which has 0; the other replicas are kept elsewhere");
+        assertThat(members()).isEqualTo("tenants by_day orders tenants");
+        String misplaced =
+                "SELECT table_name, problem FROM quorate_internal.placement WHERE misplaced > 0";
+        assertThat(sql(2, misplaced))
+                .matches("lines region \\d+ has a replica on node \\d, outside \"eu\"");
+        assertThat(sql(1, "ALTER TABLE lines TRANSFER LEADER TO 2")).startsWith("55000");
+        assertThat(sql(1, "CREATE ROLE ann", "SET ROLE ann", misplaced)).startsWith("42501");
+
+        for (String bad :
+                List.of(
+                        "eu,",
+                        "eu//a",
+                        "/",
+                        "*, eu",
+                        "eu/*",
+                        "z,".repeat(32) + "z",
+                        "z".repeat(256))) {
+            for (String statement :
+                    List.of(
+                            "ALTER TABLE t SET (replica_zones = '%s')",
+                            "ALTER DATABASE quorate SET replica_zones = '%s'",
+                            "ALTER SYSTEM SET replica_zones = '%s'")) {
+                assertThat(sql(1, statement.formatted(bad))).startsWith("22023");
+            }
+        }
+        assertThat(sql(1, "ALTER TABLE t SET (replica_zones = '')")).startsWith("22023");
+        assertThat(sql(1, "ALTER SYSTEM SET replicas = 2")).startsWith("22023");
+        assertThat(sql(1, "ALTER DATABASE quorate SET replicas = 4")).startsWith("22023");
+        assertThat(sql(1, "SET replica_zones = eu")).startsWith("55P02");
+        assertThat(sql(1, "ALTER ROLE ann SET replicas = 3")).startsWith("55P02");
+        assertThat(sql(1, "CREATE TEMP TABLE mine (id int) WITH (replica_zones = eu)"))
+                .startsWith("0A000");
     }
 
     @Test
@@ -282,6 +363,10 @@ class GroupStatementsTest extends SqlOnNodes {
                 "CREATE INDEX by_id ON orders (id)",
                 "CREATE TABLE lines (tenant smallint, id int, n int, PRIMARY KEY (tenant, id, n),"
                         + " FOREIGN KEY (id, tenant) REFERENCES orders (id, tenant))");
+    }
+
+    private NavigableMap<ByteSlice, PlacementRule> borders() {
+        return rules().bordersIn(new KeySpan(ByteSlice.EMPTY, null));
     }
 
     private PlacementRules rules() {

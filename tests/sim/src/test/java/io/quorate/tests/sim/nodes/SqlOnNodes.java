@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 
 /// A cluster without faults that has the table `t`, and an operator's means to work on it.
 abstract class SqlOnNodes {
-    final SimWorld world = new SimWorld(1);
+    final SimWorld world;
     final Engines engines = new Engines();
     final Cluster cluster;
 
@@ -34,6 +34,11 @@ abstract class SqlOnNodes {
     }
 
     SqlOnNodes(Cluster.Layout layout) {
+        this(1, layout);
+    }
+
+    SqlOnNodes(long seed, Cluster.Layout layout) {
+        world = new SimWorld(seed);
         cluster = new Cluster(world, Cluster.Switches.NONE, layout, engines::start);
     }
 

@@ -18,7 +18,7 @@ public record PrefixGroup(List<KeySpan> members) implements Colocation {
                         .sorted()
                         .map(prefix -> new KeySpan(prefix, KeyRange.prefix(prefix).end()))
                         .toList();
-        return new PlacementRules(List.of(new PrefixGroup(members)), null, List.of());
+        return PlacementRules.of(List.of(new PrefixGroup(members)));
     }
 
     @Override
