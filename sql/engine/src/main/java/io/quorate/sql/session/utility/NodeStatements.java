@@ -15,6 +15,7 @@ import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.raftstore.internal.health.HealthReport;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.ddl.legacy.ComputedDataUpgrade;
+import io.quorate.sql.ddl.region.CatalogPlacement;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.DrainWire;
@@ -230,7 +231,8 @@ final class NodeStatements {
         }
         NodeId node = new NodeId(alter.node());
         if (alter.decommission()) {
-            membership.decommission(node, TableReplicas.maxOf(visibleSchema.schema().catalog()));
+            CatalogPlacement placement = new CatalogPlacement(visibleSchema.schema().catalog());
+            TableReplicas.decommission(node, placement.rules(), membership);
         } else {
             membership.recommission(node);
         }
