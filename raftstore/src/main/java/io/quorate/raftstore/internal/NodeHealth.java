@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unavailable the groups of which it holds a replica and that no node leads with a majority. Each group counts for
 ///     one node only, so the figures can be summed. Null if it did not say, like `use` and `host`
 /// @param led the groups that it leads; null if it did not say, as before cluster version 6
+/// @param unmetRules describes the groups that it leads and that break their placement rule
 public record NodeHealth(
         NodeStatus status,
         State state,
@@ -20,7 +21,8 @@ public record NodeHealth(
         @Nullable Integer unavailable,
         @Nullable Use use,
         @Nullable Host host,
-        @Nullable List<ReplicaSet> led) {
+        @Nullable List<ReplicaSet> led,
+        List<String> unmetRules) {
     /// The node's process and machine.
     ///
     /// @param release as `quorate --version` prints it
@@ -76,6 +78,6 @@ public record NodeHealth(
                     case UNREACHABLE -> State.UNREACHABLE;
                     case DEAD -> State.DEAD;
                 };
-        return new NodeHealth(status, state, null, null, null, null, null);
+        return new NodeHealth(status, state, null, null, null, null, null, List.of());
     }
 }

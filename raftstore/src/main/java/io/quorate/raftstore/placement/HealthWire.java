@@ -54,5 +54,6 @@ final class HealthWire {
             NodeHealth.@Nullable Host host) {}
 
     /// @param led the groups that the node leads; null stands for the reply of [#HEALTH]
-    record Described(@Nullable List<ReplicaSet> led, Answer answer) {}
+    /// @param unmetRules as in [NodeHealth]
+    record Described(@Nullable List<ReplicaSet> led, List<String> unmetRules, Answer answer) {}
 }

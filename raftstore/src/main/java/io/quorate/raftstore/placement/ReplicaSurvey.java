@@ -64,6 +64,8 @@ final class ReplicaSurvey {
     /// A replica that lost data is destroyed, and for a few seconds neither side sees that it is missing.
     private static final int ROUNDS_AFTER_LOSS = 5;
 
+    private static final int VIOLATIONS_MAX = 5;
+
     private final Env env;
     private final PlacementLoop.Store store;
     private final HealthMonitor monitor;
@@ -71,6 +73,7 @@ final class ReplicaSurvey {
     private final PlacementConfig config;
     private final Supplier<List<NodeStatus>> nodes;
     private final Supplier<@Nullable Usage> usage;
+    private final Supplier<Map<GroupId, String>> unmetRules;
 
     /// Counts starts, losses and partitions. The node has caught up while `recovered` equals it.
     private final AtomicLong setbacks = new AtomicLong(1);
@@ -94,7 +97,8 @@ final class ReplicaSurvey {
             NodeDirectory directory,
             PlacementConfig config,
             Supplier<List<NodeStatus>> nodes,
-            Supplier<@Nullable Usage> usage) {
+            Supplier<@Nullable Usage> usage,
+            Supplier<Map<GroupId, String>> unmetRules) {
         this.env = env;
         this.store = store;
         this.monitor = monitor;
@@ -102,6 +106,7 @@ final class ReplicaSurvey {
         this.config = config;
         this.nodes = nodes;
         this.usage = usage;
+        this.unmetRules = unmetRules;
         env.metrics().gauge("quorate_raftstore_under_replicated_groups", () -> underReplicated);
         env.metrics().gauge("quorate_raftstore_unavailable_groups", () -> leaderless);
         env.network().serve(HealthWire.HEALTH, this::answer);
@@ -156,7 +161,8 @@ final class ReplicaSurvey {
                                 count,
                                 answer.use(),
                                 answer.host(),
-                                described.led()));
+                                described.led(),
+ described.unmetRules()));
             } else {
                 health.add(
                         isAsked(member)
@@ -167,7 +173,7 @@ final class ReplicaSurvey {
                                         null,
                                         null,
                                         null,
-                                        null)
+ null, List.of())
                                 : NodeHealth.of(member));
             }
         }
@@ -186,7 +192,7 @@ final class ReplicaSurvey {
         }
         Map<NodeId, Described> answers = new TreeMap<>();
         ask(members, question, STATE_TIMEOUT_NANOS)
-                .forEach((node, answer) -> answers.put(node, new Described(null, answer)));
+                .forEach((node, answer) -> answers.put(node, new Described(null, List.of(), answer)));
         return answers;
     }
 
@@ -321,6 +327,7 @@ final class ReplicaSurvey {
         List<ReplicaSet> led = ledSets(replicas);
         return new Described(
                 led,
+                question.wantsState() ? describeUnmetRules() : List.of(),
                 new Answer(
                         state,
                         countUnderReplicated(led),
@@ -328,6 +335,18 @@ final class ReplicaSurvey {
                         use,
                         findLeaderless(),
                         store.host()));
+    }
+
+    /// Counts the groups with each violation, and lists the first few violations.
+    private List<String> describeUnmetRules() {
+        Map<String, Integer> counts = new TreeMap<>();
+        unmetRules.get().values().forEach(violation -> counts.merge(violation, 1, Integer::sum));
+        return counts.entrySet().stream()
+                .limit(VIOLATIONS_MAX)
+                .map(each ->
+                        "a placement rule is not met in %d of the regions that node %d leads: each %s"
+                                .formatted(each.getValue(), env.node().value(), each.getKey()))
+                .toList();
     }
 
     private static List<ReplicaSet> ledSets(List<ReplicaProgress> replicas) {

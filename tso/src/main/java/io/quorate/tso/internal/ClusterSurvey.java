@@ -33,6 +33,7 @@ public record ClusterSurvey(
     public List<String> problemsOf(NodeHealth node) {
         NodeId id = node.status().node().id();
         List<String> problems = new ArrayList<>(diagnosis.problems(id, node.host()));
+        problems.addAll(node.unmetRules());
         ClusterClock.Offsets offsets = clocks.get(id);
         if (offsets != null) {
             problems.addAll(offsets.problems());

@@ -52,6 +52,15 @@ final class ShowHealthSimTest extends SqlOnNodes {
         awaitRow("health null unavailable");
     }
 
+    @Test
+    void aRuleThatCannotBeMetDegradesTheCluster() {
+        run(1, "ALTER TABLE t SET (replica_zones = 'zone1')");
+        awaitRow("a placement rule is not met");
+        assertThat(health()).contains("health null degraded");
+        run(1, "ALTER TABLE t RESET (replica_zones)");
+        awaitRow("health null healthy");
+    }
+
     private void awaitRow(String text) {
         await(text, () -> health().contains(text));
     }
