@@ -154,7 +154,15 @@ public final class PlacementLoop {
                                         store.isReserveExhausted(),
                                         isStopping));
         survey =
-                new ReplicaSurvey(env, store, monitor, directory, config, this::nodes, () -> usage, this::unmetRules);
+                new ReplicaSurvey(
+                        env,
+                        store,
+                        monitor,
+                        directory,
+                        config,
+                        this::nodes,
+                        () -> usage,
+                        this::unmetRules);
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
         env.metrics().gauge("quorate_raftstore_voting_replicas_count", this::countVoting);

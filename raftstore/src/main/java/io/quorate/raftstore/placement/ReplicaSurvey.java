@@ -162,7 +162,7 @@ final class ReplicaSurvey {
                                 answer.use(),
                                 answer.host(),
                                 described.led(),
- described.unmetRules()));
+                                described.unmetRules()));
             } else {
                 health.add(
                         isAsked(member)
@@ -173,7 +173,8 @@ final class ReplicaSurvey {
                                         null,
                                         null,
                                         null,
- null, List.of())
+                                        null,
+                                        List.of())
                                 : NodeHealth.of(member));
             }
         }
@@ -192,7 +193,8 @@ final class ReplicaSurvey {
         }
         Map<NodeId, Described> answers = new TreeMap<>();
         ask(members, question, STATE_TIMEOUT_NANOS)
-                .forEach((node, answer) -> answers.put(node, new Described(null, List.of(), answer)));
+                .forEach((node, answer) ->
+                        answers.put(node, new Described(null, List.of(), answer)));
         return answers;
     }
 
