@@ -139,6 +139,7 @@ spec:
             failureThreshold: 3
           lifecycle:
             # Holds the stop back while the cluster needs this node. docs/reference/operations/deployment.md shows how to override it.
+            # It logs in with the node's key in QUORATE_CERTS, so a changed password does not stop it.
             preStop:
               exec:
                 command:

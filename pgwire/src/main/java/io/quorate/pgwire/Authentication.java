@@ -5,77 +5,84 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.codec.FrontendDecoder;
 import io.quorate.pgwire.codec.ReplyWriter;
+import io.quorate.pgwire.internal.ClientSecurity;
 import io.quorate.pgwire.message.FrontendMessage;
 import io.quorate.sql.api.ScramVerifier;
-import io.quorate.sql.api.SqlEngine;
-import io.quorate.sql.internal.LoginThrottle;
+import io.quorate.sql.internal.login.ClientOrigin;
+import io.quorate.sql.internal.login.LoginAttempt;
+import io.quorate.sql.internal.login.LoginPath;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Decides whether a client is the user that its start-up packet names. Runs on the connection's thread.
+/// Takes a client through the [LoginPath], with SCRAM for its password. Runs on the connection's thread.
 final class Authentication {
-    private static final Logger log = LoggerFactory.getLogger(Authentication.class);
     private static final int NONCE_BYTES = 18;
     private static final Pattern SHA2 = Pattern.compile("SHA(224|256|384|512)with.*");
 
     private final Env env;
-    private final SqlEngine engine;
     private final ClientChannel channel;
     private final ConnectionIo io;
     private final FrontendDecoder decoder;
     private final StartupGate gate;
-    private final LoginThrottle throttle;
+    private final LoginPath logins;
     private final @Nullable ClientTls offeredTls;
+
+    /// The server's last SCRAM message, once the password has been found right.
+    private @Nullable String signature;
 
     Authentication(
             Env env,
-            SqlEngine engine,
             ClientChannel channel,
             ConnectionIo io,
             FrontendDecoder decoder,
             StartupGate gate,
-            LoginThrottle throttle,
+            LoginPath logins,
             @Nullable ClientTls offeredTls) {
         this.env = env;
-        this.engine = engine;
         this.channel = channel;
         this.io = io;
         this.decoder = decoder;
         this.gate = gate;
-        this.throttle = throttle;
+        this.logins = logins;
         this.offeredTls = offeredTls;
     }
 
     /// Lifts the limits on an unknown client if it is the user. False if the client left, as psql does to ask for the
     /// password. Throws what the client is refused with.
-    boolean run(String user, ReplyWriter reply) {
-        if (channel.tls() == null
+    boolean run(LoginAttempt attempt, ReplyWriter reply) {
+        ClientOrigin origin = attempt.origin();
+        if (!origin.isEncrypted()
                 && offeredTls != null
-                && !offeredTls.plaintext().admits(channel.remoteAddress())) {
+                && !offeredTls.plaintext().admits(origin.address())) {
             throw new QuorateException(
                             ErrorCode.INVALID_AUTHORIZATION_SPECIFICATION,
                             "this node accepts only TLS connections from your address")
                     .withHint(
                             "Connect with sslmode=verify-full or sslmode=require, or start the node with --plaintext-clients=any.");
         }
-        ScramVerifier verifier = engine.verifier(user);
-        if (verifier != null && !exchange(user, verifier, reply)) {
+        if (logins.authenticate(attempt, verifier -> exchange(verifier, reply)) == null) {
             return false;
+        }
+        if (signature != null) {
+            reply.saslData(signature, true);
         }
         decoder.endLogin();
         gate.release(channel);
         return true;
     }
 
-    private boolean exchange(String user, ScramVerifier verifier, ReplyWriter reply) {
+    ClientOrigin origin() {
+        return ClientSecurity.originOf(channel);
+    }
+
+    private @Nullable BooleanSupplier exchange(ScramVerifier verifier, ReplyWriter reply) {
         long deadline = env.clock().nanos() + gate.timeout().toNanos();
         byte[] nonce = new byte[NONCE_BYTES];
         env.random().nextSecret(nonce);
@@ -85,26 +92,17 @@ final class Authentication {
         reply.saslMechanisms(scram.mechanisms());
         FrontendMessage.SaslResponse first = ask(reply, true, deadline);
         if (first == null) {
-            return false;
+            return null;
         }
         reply.saslData(scram.challenge(first.mechanism(), first.data()), false);
         FrontendMessage.SaslResponse last = ask(reply, false, deadline);
         if (last == null) {
-            return false;
+            return null;
         }
-        throttle.awaitTurn(channel.remoteAddress(), user);
-        String signature = scram.verify(last.data());
-        throttle.record(channel.remoteAddress(), user, signature != null);
-        // The password may have been changed during the exchange.
-        if (signature == null || !verifier.equals(engine.verifier(user))) {
-            // Without the name: people type passwords into the wrong field.
-            log.warn("password authentication failed remote={}", channel.remoteAddress());
-            throw new QuorateException(
-                    ErrorCode.INVALID_PASSWORD,
-                    "password authentication failed for user \"" + user + "\"");
-        }
-        reply.saslData(signature, true);
-        return true;
+        return () -> {
+            signature = scram.verify(last.data());
+            return signature != null;
+        };
     }
 
     /// Sends the reply and waits for the client's response; null if it is gone.

@@ -10,6 +10,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.memory.MemoryPool;
+import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -340,7 +341,7 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     }
 
     SocketAddress remoteAddress() {
-        return channel.remoteAddress();
+        return ProxyProtocol.clientOf(channel);
     }
 
     @Override

@@ -16,6 +16,8 @@ import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.internal.LoginLog;
+import io.quorate.sql.internal.login.ClientOrigin;
+import io.quorate.sql.internal.login.LoginAttempt;
 import io.quorate.sql.internal.replication.ReplicationSession;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -230,10 +232,12 @@ final class PgConnection implements Client {
     private @Nullable Session openSession(FrontendMessage.Startup startup) {
         String user = startup.parameters().getOrDefault("user", "");
         String database = startup.parameters().getOrDefault("database", "");
-        LoginLog.Attempt attempt =
-                new LoginLog.Attempt("sql", user, database.isEmpty() ? user : database, address());
+        ClientOrigin origin = authentication.origin();
+        LoginAttempt login = new LoginAttempt(user, database.isEmpty() ? user : database, origin);
+        String via = origin.certificate() instanceof ClientOrigin.Certificate.OfNode ? "node_key" : "sql";
+        LoginLog.Attempt attempt = new LoginLog.Attempt(via, user, login.database(), origin.address());
         try {
-            Session session = logIn(startup, user, attempt.database());
+            Session session = logIn(startup, login);
             if (session != null && engine instanceof LoginLog.Source source) {
                 source.loginLog().accepted(attempt, session.processId());
             }
@@ -248,8 +252,8 @@ final class PgConnection implements Client {
     }
 
     /// Null if the client has left. Throws what it is refused with.
-    private @Nullable Session logIn(FrontendMessage.Startup startup, String user, String database) {
-        if (user.isEmpty()) {
+    private @Nullable Session logIn(FrontendMessage.Startup startup, LoginAttempt login) {
+        if (login.user().isEmpty()) {
             throw new QuorateException(
                     ErrorCode.INVALID_AUTHORIZATION_SPECIFICATION,
                     "no PostgreSQL user name specified in startup packet");
@@ -274,7 +278,7 @@ final class PgConnection implements Client {
         if (startup.minor() > 0 || !unknown.isEmpty()) {
             reply.negotiateProtocol(unknown);
         }
-        if (!authentication.run(user, reply)) {
+        if (!authentication.run(login, reply)) {
             return null;
         }
         settings.putAll(StartupOptions.parse(startup.parameters().get("options")));
@@ -282,7 +286,7 @@ final class PgConnection implements Client {
                 startup.parameters().get(ReplicationSession.SETTING))) {
             settings.put(ReplicationSession.SETTING, ReplicationSession.LOGICAL);
         }
-        return engine.open(user, database, settings, this);
+        return engine.open(login.user(), login.database(), settings, this);
     }
 
     private Map<String, String> greet(FrontendMessage.Startup startup, Session session) {

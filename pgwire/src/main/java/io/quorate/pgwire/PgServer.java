@@ -10,11 +10,13 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.quorate.common.env.Env;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.pgwire.codec.FrontendDecoder;
+import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.SqlEngine;
-import io.quorate.sql.internal.LoginThrottle;
+import io.quorate.sql.internal.login.LoginPath;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -34,7 +36,8 @@ public final class PgServer implements AutoCloseable {
     private final SqlEngine engine;
     private final HeapBudget heap;
     private final StartupGate gate;
-    private final LoginThrottle throttle;
+    private final LoginPath logins;
+    private final ProxyProtocol proxies;
     private final int socketsMax;
     private final @Nullable ClientTls tls;
     private final CancelKeys cancelKeys = new CancelKeys();
@@ -65,7 +68,19 @@ public final class PgServer implements AutoCloseable {
             InetSocketAddress address,
             @Nullable ClientTls tls,
             int socketsMax) {
-        return new PgServer(env, engine, address, tls, socketsMax, StartupGate.TIMEOUT);
+        return start(env, engine, address, tls, socketsMax, List.of());
+    }
+
+    /// @param proxies the IP addresses and CIDR ranges whose connections begin with a PROXY header
+    public static PgServer start(
+            Env env,
+            SqlEngine engine,
+            InetSocketAddress address,
+            @Nullable ClientTls tls,
+            int socketsMax,
+            List<String> proxies) {
+        return new PgServer(
+                env, engine, address, tls, socketsMax, ProxyProtocol.from(proxies), StartupGate.TIMEOUT);
     }
 
     PgServer(
@@ -74,7 +89,9 @@ public final class PgServer implements AutoCloseable {
             InetSocketAddress address,
             @Nullable ClientTls tls,
             int socketsMax,
+            ProxyProtocol proxies,
             Duration loginTimeout) {
+        this.proxies = proxies;
         this.socketsMax = socketsMax;
         this.tls = tls;
         this.env = env;
@@ -82,7 +99,7 @@ public final class PgServer implements AutoCloseable {
         ClientLimits limits = engine.limits();
         heap = limits.heap();
         gate = new StartupGate(limits.connectionsMax(), loginTimeout);
-        throttle = new LoginThrottle(env);
+        logins = LoginPath.of(env, engine);
         accepted = env.metrics().counter("quorate_pgwire_connections_total");
         env.metrics().gauge("quorate_pgwire_connections_open", connections::size);
         loops = new EventLoops(env.tasks().scheduler());
@@ -186,9 +203,10 @@ public final class PgServer implements AutoCloseable {
         FrontendDecoder decoder = new FrontendDecoder(input);
         decoder.beginLogin();
         TlsNegotiation negotiation = new TlsNegotiation(tls, loops.handshakes());
+        proxies.accept(channel);
         channel.pipeline().addLast(negotiation.directTls(), decoder, negotiation, gate, io);
         Authentication authentication =
-                new Authentication(env, engine, channel, io, decoder, gate, throttle, tls);
+                new Authentication(env, channel, io, decoder, gate, logins, tls);
         PgConnection connection =
                 new PgConnection(
                         env,

@@ -6,6 +6,8 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import io.quorate.pgwire.internal.ClientSecurity;
+import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.util.HashSet;
 import java.util.Set;
@@ -68,10 +70,8 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     /// @param isDirect whether the client must name the protocol by ALPN, which tells it from other users of TLS
     private SslHandler start(ChannelHandlerContext context, ClientTls tls, boolean isDirect) {
         ClientChannel channel = (ClientChannel) context.channel();
-        SSLEngine engine = tls.contexts().get().createSSLEngine();
-        engine.setUseClientMode(false);
+        SSLEngine engine = ClientSecurity.startTls(channel, tls.contexts(), true);
         SSLParameters parameters = engine.getSSLParameters();
-        parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
         parameters.setApplicationProtocols(new String[] {ALPN});
         engine.setSSLParameters(parameters);
         channel.encryptWith(engine);
@@ -81,7 +81,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
                     if (!handshake.isSuccess()) {
                         log.info(
                                 "TLS handshake failed remote={} reason=\"{}\"",
-                                channel.remoteAddress(),
+                                ProxyProtocol.clientOf(channel),
                                 handshake.cause().getMessage());
                     } else if (isDirect && !ALPN.equals(engine.getApplicationProtocol())) {
                         channel.close();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
+import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.script.LoneNode;
@@ -93,6 +94,7 @@ final class LoginLimitsTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
                 Integer.MAX_VALUE,
+                ProxyProtocol.NONE,
                 timeout);
     }
 }

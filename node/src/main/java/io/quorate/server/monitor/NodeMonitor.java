@@ -13,7 +13,6 @@ import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.server.monitor.NodeLoad.Second;
 import io.quorate.sql.QuorateSql;
-import io.quorate.sql.internal.LoginThrottle;
 import io.quorate.sql.internal.NodeHistory;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.internal.ClusterClock;
@@ -43,7 +42,6 @@ public final class NodeMonitor implements AutoCloseable {
     private final EventWatch events;
     private final CommitProbe probe;
     private final NodeHistory history;
-    private final LoginThrottle logins;
     private volatile @Nullable CertificateWatch certificate;
 
     private interface CommitCheck {
@@ -76,16 +74,10 @@ public final class NodeMonitor implements AutoCloseable {
         probe = new CommitProbe(env, transactions);
         this.history = history;
         env.network().serve(NodeLoad.SERVICE, (_, count) -> ownLoad(count));
-        logins = new LoginThrottle(env);
     }
 
     public QuorateSql sql() {
         return sql;
-    }
-
-    /// For the logins of the console.
-    public LoginThrottle logins() {
-        return logins;
     }
 
     /// Begins to report on the node's certificate.

@@ -91,6 +91,7 @@ public final class QuorateNode implements AutoCloseable {
     private final AtomicReference<@Nullable PgServer> pgServer = new AtomicReference<>();
     private final Promise<QuorateException> expelled = new Promise<>();
     private volatile @Nullable BackupScheduler backups;
+    private volatile List<String> proxies = List.of();
     private volatile boolean isPreparingLogins;
     private volatile boolean hasEndedClients;
 
@@ -339,11 +340,18 @@ public final class QuorateNode implements AutoCloseable {
     public void listen(InetSocketAddress address, @Nullable ClientTls tls) {
         if (tls != null && tls.contexts() instanceof NodeCertificates certificates) {
             monitor.watchCertificate(certificates::expiry);
+            Path clientAuthority = certificates.clientAuthorityFile();
+            sql.reportSetting("ssl_ca_file", clientAuthority == null ? "" : clientAuthority.toString());
             sql.reportSetting("ssl_cert_file", certificates.certificateFile().toString());
             sql.reportSetting("ssl_key_file", certificates.keyFile().toString());
         }
         sql.reportSetting("listen_addresses", address.getHostString());
-        pgServer.set(PgServer.start(env, sql, address, tls, clientSocketsMax));
+        pgServer.set(PgServer.start(env, sql, address, tls, clientSocketsMax, proxies));
+    }
+
+    /// Expects the PROXY protocol from these IP addresses and CIDR ranges. Before [#listen].
+    public void trustProxies(List<String> addresses) {
+        proxies = List.copyOf(addresses);
     }
 
     /// Gives the first superuser a password before anybody logs in here.

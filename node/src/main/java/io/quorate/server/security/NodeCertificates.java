@@ -1,5 +1,7 @@
 package io.quorate.server.security;
 
+import io.quorate.pgwire.internal.ServedCertificates;
+import io.quorate.sql.internal.login.ClientOrigin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +12,7 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -24,15 +28,20 @@ import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's certificate, its key and the authorities that it trusts, from one directory. Changed files are loaded for
+/// A node's certificate, its key and the authorities that it trusts, from one directory. That may also hold a
+/// certificate to show to clients instead, and the authorities of clients' certificates. Changed files are loaded for
 /// the next connection; while they are incomplete or invalid, the previous ones stay in use. Thread-safe.
-public final class NodeCertificates implements Supplier<SSLContext> {
+public final class NodeCertificates implements Supplier<SSLContext>, ServedCertificates {
     static final String AUTHORITY_FILE = "ca.crt";
-    static final String CERTIFICATE_FILE = "node.crt";
-    static final String KEY_FILE = "node.key";
+    static final String CLIENT_AUTHORITY_FILE = "client-ca.crt";
+    public static final String CERTIFICATE_FILE = "node.crt";
+    public static final String KEY_FILE = "node.key";
+    private static final String SERVER_CERTIFICATE_FILE = "server.crt";
+    private static final String SERVER_KEY_FILE = "server.key";
 
     /// Tells nodes from whatever else an authority has signed.
     static final String COMMON_NAME = "CN=quorate-node";
@@ -43,7 +52,13 @@ public final class NodeCertificates implements Supplier<SSLContext> {
     private List<String> stamps; // guarded by this
     private Loaded loaded; // guarded by this
 
-    private record Loaded(SSLContext context, Instant expiry) {}
+    /// @param hasServerCertificate whether `forClients` shows that and not the node's
+    private record Loaded(
+            SSLContext context,
+            SSLContext forClients,
+            ClientTrust clients,
+            boolean hasServerCertificate,
+            Instant expiry) {}
 
     /// Throws if the files are missing or invalid.
     public NodeCertificates(Path directory) throws IOException {
@@ -52,23 +67,51 @@ public final class NodeCertificates implements Supplier<SSLContext> {
         loaded = load();
     }
 
-    /// For either end of a connection. It trusts only nodes of the cluster.
+    /// For either end of a connection between nodes. It trusts only nodes of the cluster.
     @Override
     public SSLContext get() {
         return reloadIfChanged().context();
     }
 
-    /// When the certificate in use, or one that it depends on, expires.
+    @Override
+    public SSLEngine newClientEngine(boolean admitsNodes) {
+        Loaded current = reloadIfChanged();
+        SSLEngine engine = current.forClients().createSSLEngine();
+        engine.setWantClientAuth(admitsNodes || current.clients().hasAuthority());
+        return engine;
+    }
+
+    @Override
+    public ClientOrigin.Certificate identify(List<X509Certificate> chain, boolean admitsNodes) {
+        return inUse().clients().identify(chain.toArray(X509Certificate[]::new), admitsNodes);
+    }
+
+    /// When the node's or the server's certificate, or one that they depend on, expires.
     public Instant expiry() {
         return reloadIfChanged().expiry();
     }
 
+    /// The certificate that clients see.
     public Path certificateFile() {
-        return directory.resolve(CERTIFICATE_FILE).toAbsolutePath();
+        return file(inUse().hasServerCertificate() ? SERVER_CERTIFICATE_FILE : CERTIFICATE_FILE);
     }
 
+    /// The key of [#certificateFile].
     public Path keyFile() {
-        return directory.resolve(KEY_FILE).toAbsolutePath();
+        return file(inUse().hasServerCertificate() ? SERVER_KEY_FILE : KEY_FILE);
+    }
+
+    /// The authorities of clients' certificates; null if there are none.
+    public @Nullable Path clientAuthorityFile() {
+        return inUse().clients().hasAuthority() ? file(CLIENT_AUTHORITY_FILE) : null;
+    }
+
+    private Path file(String name) {
+        return directory.resolve(name).toAbsolutePath();
+    }
+
+    private synchronized Loaded inUse() {
+        return loaded;
     }
 
     private synchronized Loaded reloadIfChanged() {
@@ -87,7 +130,7 @@ public final class NodeCertificates implements Supplier<SSLContext> {
     }
 
     private List<String> stamps() {
-        return Stream.of(AUTHORITY_FILE, CERTIFICATE_FILE, KEY_FILE).map(this::stamp).toList();
+        return Stream.of(AUTHORITY_FILE, CERTIFICATE_FILE, KEY_FILE, SERVER_CERTIFICATE_FILE, SERVER_KEY_FILE, CLIENT_AUTHORITY_FILE).map(this::stamp).toList();
     }
 
     private String stamp(String name) {
@@ -110,23 +153,25 @@ public final class NodeCertificates implements Supplier<SSLContext> {
     private Loaded load() throws IOException {
         List<X509Certificate> authorities =
                 PemFiles.certificates(directory.resolve(AUTHORITY_FILE));
-        X509Certificate[] chain =
-                PemFiles.certificates(directory.resolve(CERTIFICATE_FILE))
-                        .toArray(X509Certificate[]::new);
+        X509Certificate[] chain = chainIn(CERTIFICATE_FILE);
         PrivateKey key = PemFiles.key(directory.resolve(KEY_FILE), chain[0]);
         try {
-            NodeTrust trust = NodeTrust.of(authorities);
+            NodeTrust trust = new NodeTrust(trustIn(authorities));
             trust.checkClientTrusted(chain, key.getAlgorithm());
             trust.checkServerTrusted(chain, "UNKNOWN");
-            char[] noPassword = {};
-            KeyStore own = KeyStore.getInstance("JKS");
-            own.load(null, null);
-            own.setKeyEntry("node", key, noPassword, chain);
-            KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-            keys.init(own, noPassword);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.getKeyManagers(), new TrustManager[] {trust}, null);
-            return new Loaded(context, expiryOf(chain, authorities));
+            ClientTrust clients = new ClientTrust(trust, clientAuthorities());
+            boolean hasServerCertificate = isPresent(SERVER_CERTIFICATE_FILE) || isPresent(SERVER_KEY_FILE);
+            X509Certificate[] served = hasServerCertificate ? chainIn(SERVER_CERTIFICATE_FILE) : chain;
+            PrivateKey servedKey =
+                    hasServerCertificate ? PemFiles.key(directory.resolve(SERVER_KEY_FILE), served[0]) : key;
+            // Public chains may end in an expired certificate that clients do not need.
+            Instant servedExpiry = served[0].getNotAfter().toInstant();
+            return new Loaded(
+                    contextOf(key, chain, trust),
+                    contextOf(servedKey, served, clients),
+                    clients,
+                    hasServerCertificate,
+                    Collections.min(List.of(expiryOf(chain, authorities), servedExpiry)));
         } catch (GeneralSecurityException invalid) {
             throw new IOException(
                     "%s is not a valid node certificate of %s: %s"
@@ -136,6 +181,45 @@ public final class NodeCertificates implements Supplier<SSLContext> {
                                     invalid.getMessage()),
                     invalid);
         }
+    }
+
+    private boolean isPresent(String name) {
+        return Files.exists(directory.resolve(name));
+    }
+
+    private X509Certificate[] chainIn(String name) throws IOException {
+        return PemFiles.certificates(directory.resolve(name)).toArray(X509Certificate[]::new);
+    }
+
+    private @Nullable X509TrustManager clientAuthorities() throws GeneralSecurityException, IOException {
+        return isPresent(CLIENT_AUTHORITY_FILE)
+                ? trustIn(PemFiles.certificates(directory.resolve(CLIENT_AUTHORITY_FILE)))
+                : null;
+    }
+
+    private static SSLContext contextOf(PrivateKey key, X509Certificate[] chain, TrustManager trust)
+            throws GeneralSecurityException, IOException {
+        char[] noPassword = {};
+        KeyStore own = KeyStore.getInstance("JKS");
+        own.load(null, null);
+        own.setKeyEntry("own", key, noPassword, chain);
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+        keys.init(own, noPassword);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), new TrustManager[] {trust}, null);
+        return context;
+    }
+
+    private static X509TrustManager trustIn(List<X509Certificate> authorities)
+            throws GeneralSecurityException, IOException {
+        KeyStore trusted = KeyStore.getInstance("JKS");
+        trusted.load(null, null);
+        for (X509Certificate authority : authorities) {
+            trusted.setCertificateEntry("authority " + trusted.size(), authority);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(trusted);
+        return (X509TrustManager) factory.getTrustManagers()[0];
     }
 
     private static Instant expiryOf(X509Certificate[] chain, List<X509Certificate> authorities) {
@@ -152,18 +236,6 @@ public final class NodeCertificates implements Supplier<SSLContext> {
 
     /// Accepts a valid chain whose subject is a node. Host names do not count: nodes change their addresses.
     private record NodeTrust(X509TrustManager chains) implements X509TrustManager {
-        static NodeTrust of(List<X509Certificate> authorities)
-                throws GeneralSecurityException, IOException {
-            KeyStore trusted = KeyStore.getInstance("JKS");
-            trusted.load(null, null);
-            for (X509Certificate authority : authorities) {
-                trusted.setCertificateEntry("authority " + trusted.size(), authority);
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(trusted);
-            return new NodeTrust((X509TrustManager) factory.getTrustManagers()[0]);
-        }
-
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type)
                 throws CertificateException {

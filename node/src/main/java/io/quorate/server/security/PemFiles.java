@@ -195,6 +195,11 @@ final class PemFiles {
         replace(file, pem("PRIVATE KEY", key.getEncoded()), "rw-------");
     }
 
+    /// Writes a key as PKCS#8 in DER form, which every version of the JDBC driver reads.
+    static void writeDer(Path file, PrivateKey key) throws IOException {
+        replace(file, key.getEncoded(), "rw-------");
+    }
+
     private static boolean belongsTo(PrivateKey key, X509Certificate certificate)
             throws GeneralSecurityException {
         byte[] message = certificate.getEncoded();
@@ -215,12 +220,16 @@ final class PemFiles {
         return text.toString();
     }
 
-    /// Atomically, since a running node may read the file. A temporary file is readable by its owner only.
     private static void replace(Path file, String text, String permissions) throws IOException {
+        replace(file, text.getBytes(StandardCharsets.UTF_8), permissions);
+    }
+
+    /// Atomically, since a running node may read the file. A temporary file is readable by its owner only.
+    private static void replace(Path file, byte[] content, String permissions) throws IOException {
         Path directory = Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
         Path written = Files.createTempFile(directory, ".quorate", ".new");
         try {
-            Files.writeString(written, text, StandardOpenOption.SYNC);
+            Files.write(written, content, StandardOpenOption.SYNC);
             Files.setPosixFilePermissions(written, PosixFilePermissions.fromString(permissions));
             Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {

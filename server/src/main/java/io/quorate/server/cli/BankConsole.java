@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.pgwire.ClientTls;
+import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.server.console.Json;
 import io.quorate.server.console.RequestGuard;
 import io.quorate.server.console.Site;
@@ -52,7 +53,8 @@ final class BankConsole implements DemoNodes.Console {
                             InetAddress.getLoopbackAddress(),
                             HttpPort.defaults(List.of()),
                             null,
-                            site,
+ ProxyProtocol.NONE,
+ site,
                             1);
         } catch (IOException noPort) {
             throw new UncheckedIOException(noPort);

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `quorate cert`: makes or renews a node certificate.
+/// `quorate cert`: makes or renews a node's or a client's certificate.
 @Command(
         name = "cert",
         description =
@@ -53,9 +53,21 @@ final class CertCommand implements Callable<Integer> {
             defaultValue = "825")
     private int days;
 
+    @Option(
+            names = "--client",
+            paramLabel = "ROLE",
+            description = "make a client certificate for this role instead, and add its authority to client-ca.crt in --out")
+    private @Nullable String role;
+
+    @Option(
+            names = "--client-out",
+            paramLabel = "DIR",
+            description = "where to write client.crt, client.key and client.pk8 (default: quorate-clients/ROLE)")
+    private @Nullable Path clientOut;
+
     @Parameters(
             paramLabel = "HOST",
-            description = "names and addresses that clients connect to, besides loopback")
+            description = "names and addresses that clients connect to, besides loopback (default: those of the certificate in --out)")
     private List<String> hosts = new ArrayList<>();
 
     @Override
@@ -63,10 +75,51 @@ final class CertCommand implements Callable<Integer> {
         if (days < 1) {
             throw new IllegalStateException("--days is 1 or more, not " + days);
         }
-        Set<String> names = new LinkedHashSet<>(hosts);
+        PrintWriter report = Objects.requireNonNull(spec).commandLine().getOut();
+        if (role != null) {
+            issueForClient(role, report);
+        } else if (clientOut != null) {
+            throw new IllegalStateException("--client-out needs --client");
+        } else {
+            issueForNode(report);
+        }
+        report.flush();
+        return 0;
+    }
+
+    /// Clients have an authority of their own, which nodes do not trust among themselves.
+    private void issueForClient(String name, PrintWriter report) throws IOException {
+        if (!hosts.isEmpty()) {
+            throw new IllegalStateException("a client certificate has no HOST");
+        }
+        if (name.isEmpty()) {
+            throw new IllegalStateException("--client needs the name of a role");
+        }
+        if (clientOut == null && !name.matches("\\w[\\w.@-]*")) {
+            throw new IllegalStateException("give --client-out, since the role's name is no name for a directory");
+        }
+        if (!CertificateAuthority.existsIn(authority)) {
+            throw new IllegalStateException(authority + " has no authority; give the cluster's with --ca");
+        }
+        Instant now = Instant.now();
+        Path home = authority.resolve("clients");
+        CertificateAuthority signer =
+                CertificateAuthority.existsIn(home)
+                        ? CertificateAuthority.read(home)
+                        : CertificateAuthority.create(home, now);
+        Path directory = clientOut == null ? Path.of("quorate-clients", name) : clientOut;
+        Instant end = signer.issueForClient(directory, name, now, Duration.ofDays(days));
+        report.printf("Wrote a client certificate to %s for %s, valid until %s.%n", directory, name, end);
+        Path changed = signer.trustForClientsIn(out);
+        if (changed != null) {
+            report.printf("Copy %s to each node's --certs directory.%n", changed);
+        }
+    }
+
+    private void issueForNode(PrintWriter report) throws IOException {
+        Set<String> names = new LinkedHashSet<>(hosts.isEmpty() ? CertificateAuthority.hostsIn(out) : hosts);
         names.forEach(CertificateAuthority::checkHost);
         names.addAll(LOOPBACK);
-        PrintWriter report = Objects.requireNonNull(spec).commandLine().getOut();
         Instant now = Instant.now();
         CertificateAuthority signer;
         if (CertificateAuthority.existsIn(authority)) {
@@ -85,7 +138,5 @@ final class CertCommand implements Callable<Integer> {
         report.printf(
                 "Wrote a certificate to %s for %s, valid until %s.%n",
                 out, String.join(", ", names), end);
-        report.flush();
-        return 0;
     }
 }

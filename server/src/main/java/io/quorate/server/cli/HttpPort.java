@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import io.quorate.common.descriptor.DescriptorBudget;
 import io.quorate.pgwire.ClientTls;
+import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.server.net.http.HttpListener;
 import io.quorate.server.net.http.Request;
 import io.quorate.server.net.http.Response;
@@ -31,6 +32,7 @@ final class HttpPort implements AutoCloseable {
             InetAddress host,
             int[] ports,
             @Nullable ClientTls tls,
+            ProxyProtocol proxies,
             Function<Request, Response> site,
             int nodes)
             throws IOException {
@@ -42,6 +44,7 @@ final class HttpPort implements AutoCloseable {
                         new HttpListener(
                                 new InetSocketAddress(host, ports[i]),
                                 tls == null ? null : tls.contexts(),
+ proxies,
                                 site,
                                 DescriptorBudget.ofThisProcess(nodes).listenerSockets());
             } catch (IOException taken) {

@@ -138,7 +138,7 @@ final class MonitoringOptions {
             int nodes,
             Collection<Integer> reserved,
             List<String> names,
-            @Nullable ClientTls tls,
+            SecurityOptions security,
             Supplier<@Nullable NodeMonitor> node)
             throws IOException {
         if (isOff) {
@@ -147,12 +147,14 @@ final class MonitoringOptions {
         List<String> hosts = new ArrayList<>(allowedHosts);
         hosts.add(host);
         hosts.addAll(names);
+        ClientTls tls = security.clientTls();
         RequestGuard guard =
                 new RequestGuard(hosts, tls == null ? ClientTls.Plaintext.ANY : tls.plaintext());
         return new HttpPort(
                 InetAddress.getByName(host),
                 port == null ? HttpPort.defaults(reserved) : new int[] {exactPort(index)},
                 tls,
+                security.proxies(),
                 new Site(guard, node, new ConsoleApi(node)),
                 nodes);
     }

@@ -172,7 +172,7 @@ final class NodeCommand implements Callable<Integer> {
         String ownName = Addresses.parse(flags.address()).getHostString();
         HttpPort http =
                 monitoring.open(
-                        0, 1, ownPorts, List.of(ownName), security.clientTls(), running::get);
+                        0, 1, ownPorts, List.of(ownName), security, running::get);
         // A node with an injected fault must not join intact ones, even with an empty directory.
         long networkId = fault == null ? clusterId : ~clusterId;
         Guest guest = new Guest(networkId, security.peerTls());
@@ -208,11 +208,12 @@ final class NodeCommand implements Callable<Integer> {
             Running.exit(why, isDone ? 0 : 1);
         });
         addresses.whenReplaced(why -> Running.exit(why, 1));
-        security.setPassword(node);
+        security.configure(node);
         monitoring.configure(node);
         storage.configure(node);
         node.listen(pgAddress, security.clientTls());
         Running.awaitReady(node);
+        security.resetHostRulesIfAsked(node);
         backups.start(node);
         SecurityOptions.print(
                 SecurityOptions.passwordWarnings(pgAddress, node.superuserHasPassword()), err);

@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.pgwire.ClientTls;
+import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.server.cli.discovery.Addresses;
 import io.quorate.server.net.PeerTls;
 import io.quorate.server.node.QuorateNode;
@@ -15,7 +16,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// TLS and the superuser's password, for the commands that serve clients. The password comes only from the
+/// TLS, proxies and the superuser's password, for the commands that serve clients. The password comes only from the
 /// environment: a command line is visible to every user of the machine.
 final class SecurityOptions {
     private static final String PASSWORD = "QUORATE_PASSWORD";
@@ -39,6 +40,18 @@ final class SecurityOptions {
                     "replace the superuser's password with QUORATE_PASSWORD, which otherwise applies only while it has none")
     private boolean resetsPassword;
 
+    @Option(
+            names = "--reset-hba-rules",
+            description = "remove the cluster's hba_rules at the start, to undo a lockout")
+    private boolean resetsHostRules;
+
+    @Option(
+            names = "--proxy-addresses",
+            paramLabel = "ADDRESS",
+            split = ",",
+            description = "the IP addresses or CIDR ranges of proxies that report their clients by the PROXY protocol")
+    private List<String> proxyAddresses = new ArrayList<>();
+
     private @Nullable NodeCertificates certificates;
 
     /// Checks the options and reads the certificates, before anything is changed.
@@ -51,6 +64,7 @@ final class SecurityOptions {
             throw new IllegalStateException("--plaintext-clients=" + plaintext + " needs --certs");
         }
         plaintext();
+        proxies();
         certificates = directory == null ? null : new NodeCertificates(directory);
     }
 
@@ -63,8 +77,24 @@ final class SecurityOptions {
         return certificates == null ? null : new ClientTls(certificates, plaintext());
     }
 
+    ProxyProtocol proxies() {
+        try {
+            return ProxyProtocol.from(proxyAddresses);
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalStateException("--proxy-addresses: " + invalid.getMessage(), invalid);
+        }
+    }
+
+    /// Once the node's cluster answers.
+    void resetHostRulesIfAsked(QuorateNode node) {
+        if (resetsHostRules) {
+            node.monitor().sql().resetHostRules();
+        }
+    }
+
     /// Before the node listens.
-    void setPassword(QuorateNode node) {
+    void configure(QuorateNode node) {
+        node.trustProxies(proxyAddresses);
         if (!password().isEmpty()) {
             node.setInitialPassword(password(), resetsPassword);
         }

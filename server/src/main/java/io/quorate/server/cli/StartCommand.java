@@ -103,7 +103,7 @@ final class StartCommand implements Callable<Integer> {
                     monitoring.close();
                 };
         try {
-            cluster.nodes().forEach(security::setPassword);
+            cluster.nodes().forEach(security::configure);
             cluster.nodes().forEach(monitoring::configure);
             cluster.nodes().forEach(storage::configure);
             ports =
@@ -113,6 +113,7 @@ final class StartCommand implements Callable<Integer> {
                             wanted != null,
                             security.clientTls());
             cluster.nodes().forEach(Running::awaitReady);
+            security.resetHostRulesIfAsked(cluster.nodes().getFirst());
             cluster.nodes().forEach(backups::start);
             openConsoles(cluster.nodes(), consoles);
         } catch (IOException | RuntimeException failed) {
@@ -130,7 +131,7 @@ final class StartCommand implements Callable<Integer> {
                             running.size(),
                             List.of(),
                             List.of(),
-                            security.clientTls(),
+                            security,
                             node::monitor);
             if (http != null) {
                 opened.add(http);

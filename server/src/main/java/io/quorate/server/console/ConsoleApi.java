@@ -7,10 +7,11 @@ import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.net.http.Request;
 import io.quorate.server.net.http.Response;
 import io.quorate.sql.QuorateSql;
-import io.quorate.sql.api.ScramVerifier;
-import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.LoginThrottle;
+import io.quorate.sql.internal.login.LoginAttempt;
+import io.quorate.sql.internal.login.LoginPath;
+import io.quorate.sql.internal.login.Proof;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,20 +19,17 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The JSON behind the console's pages. It needs a login exactly when the superuser needs a password for SQL.
+/// The JSON behind the console's pages. It needs a login exactly when the superuser would have to prove itself for SQL.
 ///
 /// The login is a bearer token and not a cookie, which browsers would also send to other ports of the same host.
 public final class ConsoleApi implements Function<Request, Response> {
     static final String STARTING = "the node is starting or waits for a majority of its cluster";
 
-    private static final Logger log = LoggerFactory.getLogger(ConsoleApi.class);
     private static final String BEARER = "Bearer ";
     private static final int SEARCH_CHARS_MAX = 200;
     private static final int EVENTS_MAX = 500;
-    private static final Login OPEN = new Login(QuorateSql.SUPERUSER, QuorateSql.DATABASE, null);
+    private static final Login OPEN = new Login(QuorateSql.SUPERUSER, QuorateSql.DATABASE, new Proof.None());
 
     private final Supplier<@Nullable NodeMonitor> node;
     private final Logins logins = new Logins();
@@ -49,7 +47,7 @@ public final class ConsoleApi implements Function<Request, Response> {
         }
         try {
             return switch (request.method() + " " + request.path()) {
-                case "POST /api/login" -> logIn(running.sql(), running.logins(), request);
+                case "POST /api/login" -> logIn(running.sql(), request);
                 case "POST /api/logout" -> {
                     logins.remove(tokenOf(request));
                     yield Json.ok(Map.of());
@@ -62,8 +60,14 @@ public final class ConsoleApi implements Function<Request, Response> {
                 }
             };
         } catch (QuorateException error) {
-            if (error.code() == ErrorCode.INVALID_AUTHORIZATION_SPECIFICATION) {
-                return unauthorized(error.message());
+            if (LoginPath.isRefusal(error)) {
+                return unauthorized(
+                        error.code() == ErrorCode.INVALID_PASSWORD
+                                ? "the user name or the password is wrong"
+                                : error.message());
+            }
+            if (LoginThrottle.hasRefused(error)) {
+                return Response.text(429, error.message()).with("Retry-After", "5");
             }
             return Response.text(
                     error.code() == ErrorCode.INSUFFICIENT_PRIVILEGE ? 403 : 503, error.message());
@@ -177,7 +181,7 @@ public final class ConsoleApi implements Function<Request, Response> {
 
     /// The HTTP port may be reachable where the SQL port is not, so a remote user needs a password.
     private static Response cancelJob(NodeMonitor node, Login login, Request request) {
-        if (login.verifier() == null && !request.remote().getAddress().isLoopbackAddress()) {
+        if (login.proof() instanceof Proof.None && !request.remote().getAddress().isLoopbackAddress()) {
             return Response.text(
                     403, "without a password, jobs can be canceled only from the node's machine");
         }
@@ -194,7 +198,7 @@ public final class ConsoleApi implements Function<Request, Response> {
         }
     }
 
-    private Response logIn(QuorateSql engine, LoginThrottle throttle, Request request) {
+    private Response logIn(QuorateSql engine, Request request) {
         String user = Json.field(request, "user");
         String password = Json.field(request, "password");
         if (user == null || password == null) {
@@ -205,49 +209,29 @@ public final class ConsoleApi implements Function<Request, Response> {
         LoginLog.Attempt attempt =
                 new LoginLog.Attempt("console", user, database, request.remote());
         try {
-            return authenticate(engine, throttle, request, attempt, password);
+            Proof proof =
+                    engine.loginPath()
+                            .authenticate(
+                                    new LoginAttempt(user, database, request.origin()),
+                                    verifier -> () -> !password.isEmpty() && verifier.matches(password));
+            Login login = new Login(user, database, Objects.requireNonNull(proof, "the request has the password"));
+            // Refuses what a SQL connection would, such as a database without the CONNECT privilege.
+            try (ConsoleSession session = new ConsoleSession(engine, login, request.remote())) {
+                engine.loginLog().accepted(attempt, session.processId());
+            }
+            return Json.ok(Map.of("token", logins.add(login)));
         } catch (QuorateException refused) {
             engine.loginLog().refused(attempt, refused.code());
             throw refused;
         }
     }
 
-    private Response authenticate(
-            QuorateSql engine,
-            LoginThrottle throttle,
-            Request request,
-            LoginLog.Attempt attempt,
-            String password) {
-        String user = attempt.user();
-        ScramVerifier verifier = engine.verifier(user);
-        if (verifier != null) {
-            try {
-                throttle.awaitTurn(request.remote(), user);
-            } catch (QuorateException tooMany) {
-                engine.loginLog().refused(attempt, tooMany.code());
-                return Response.text(429, tooMany.message()).with("Retry-After", "5");
-            }
-            boolean isRight = !password.isEmpty() && verifier.matches(password);
-            throttle.record(request.remote(), user, isRight);
-            if (!isRight) {
-                // Without the name: people type passwords into the wrong field.
-                log.warn("console login failed remote={}", request.remote());
-                engine.loginLog().refused(attempt, ErrorCode.INVALID_PASSWORD);
-                return unauthorized("the user name or the password is wrong");
-            }
-        }
-        Login login = new Login(user, attempt.database(), verifier);
-        // Refuses what a SQL connection would, such as a database without the CONNECT privilege.
-        try (ConsoleSession session = new ConsoleSession(engine, login, request.remote())) {
-            engine.loginLog().accepted(attempt, session.processId());
-        }
-        return Json.ok(Map.of("token", logins.add(login)));
-    }
-
-    /// A login ends when its user's password changes or expires, or the user is dropped.
-    private @Nullable Login loginOf(SqlEngine engine, Request request) {
+    /// Returns the request's login if its proof still holds for this connection. It does not once
+    /// the password has changed or expired, the user is dropped, or the host rules ask for another.
+    private @Nullable Login loginOf(QuorateSql engine, Request request) {
         Login login = Objects.requireNonNullElse(logins.find(tokenOf(request)), OPEN);
-        return Objects.equals(engine.verifier(login.user()), login.verifier()) ? login : null;
+        LoginAttempt attempt = new LoginAttempt(login.user(), login.database(), request.origin());
+        return engine.loginPath().accepts(attempt, login.proof()) ? login : null;
     }
 
     private static String tokenOf(Request request) {

@@ -1,7 +1,7 @@
 package io.quorate.server.console;
 
 import io.quorate.common.internal.LruMap;
-import io.quorate.sql.api.ScramVerifier;
+import io.quorate.sql.internal.login.Proof;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
@@ -13,8 +13,8 @@ final class Logins {
     private static final int TOKEN_BYTES = 32;
     private static final Duration LIFETIME = Duration.ofHours(12);
 
-    /// @param verifier the user's at the login, which ends when that changes; null if no password was needed
-    record Login(String user, String database, @Nullable ScramVerifier verifier) {}
+    /// @param proof what the user has given; the login ends when a request would need another
+    record Login(String user, String database, Proof proof) {}
 
     private record Entry(Login login, long sinceNanos) {}
 

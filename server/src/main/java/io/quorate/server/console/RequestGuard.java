@@ -54,7 +54,7 @@ public final class RequestGuard {
 
     @Nullable String checkEncryption(Request request) {
         boolean isAdmitted =
-                request.isEncrypted()
+                request.origin().isEncrypted()
                         || switch (plaintext) {
                             case NONE -> false;
                             case LOOPBACK -> request.remote().getAddress().isLoopbackAddress();

@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.server.net.http.Response;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,7 +26,8 @@ final class HttpPortTest {
                                 LOOPBACK,
                                 new int[] {taken.getLocalPort(), 0},
                                 null,
-                                _ -> Response.text(200, ""),
+ ProxyProtocol.NONE,
+ _ -> Response.text(200, ""),
                                 1)) {
             assertThat(port.address().getPort()).isNotEqualTo(taken.getLocalPort());
             assertThat(port.url()).isEqualTo("http://127.0.0.1:" + port.address().getPort());

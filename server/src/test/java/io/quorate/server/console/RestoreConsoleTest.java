@@ -10,6 +10,7 @@ import io.quorate.server.backup.JdbcGateways;
 import io.quorate.server.backup.JobContext;
 import io.quorate.server.backup.RestoreJob;
 import io.quorate.server.net.http.Request;
+import io.quorate.sql.internal.login.ClientOrigin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -98,8 +99,7 @@ final class RestoreConsoleTest {
                             Map.of(),
                             Map.of(),
                             "",
-                            new InetSocketAddress("192.0.2.1", 1),
-                            false);
+                            ClientOrigin.plaintext(new InetSocketAddress("192.0.2.1", 1)));
             assertThat(new ConsoleApi(cluster.node(0)::monitor).apply(remote).status())
                     .isEqualTo(403);
             assertThat(cluster.post("/api/cancel-job", "{\"id\": " + job.get("id") + "}").json())

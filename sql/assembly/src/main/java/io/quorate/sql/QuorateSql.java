@@ -48,6 +48,7 @@ import io.quorate.sql.history.HistoryRecorder;
 import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.NodeHistory;
 import io.quorate.sql.internal.job.Jobs;
+import io.quorate.sql.internal.login.LoginPath;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.internal.trace.TransactionTrace;
 import io.quorate.sql.lock.ClusterLocks;
@@ -58,6 +59,7 @@ import io.quorate.sql.session.Delegates;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.session.audit.LoginAudit;
 import io.quorate.sql.session.service.CatalogUpgrade;
+import io.quorate.sql.session.service.LoginPolicy;
 import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.UtilityServices;
@@ -80,7 +82,7 @@ import org.slf4j.event.Level;
 /// The SQL engine of a node. It assembles, starts and stops its parts, and hands each call to the
 /// part that answers it.
 public final class QuorateSql
-        implements SqlEngine, LoginLog.Source, TransactionTrace.Source, AutoCloseable {
+        implements SqlEngine, LoginLog.Source, LoginPath.Source, TransactionTrace.Source, AutoCloseable {
     /// The database that a cluster begins with.
     public static final String DATABASE = DatabaseDescriptor.FIRST_NAME;
 
@@ -96,6 +98,8 @@ public final class QuorateSql
     private final SessionRegistry registry;
     private final Delegates delegates;
     private final Logins logins;
+    private final LoginPolicy loginPolicy;
+    private final LoginPath loginPath;
     private final SessionFactory sessions;
     private final BackgroundSessions background;
     private final Backups backups;
@@ -209,6 +213,8 @@ public final class QuorateSql
         ClusterSessions everywhere = services.coordination().sessions();
         ConnectionSlots slots = new ConnectionSlots(limits);
         logins = new Logins(env, schemas);
+        loginPolicy = new LoginPolicy(schemas, logins);
+        loginPath = new LoginPath(env, loginPolicy::proofFor, loginPolicy::throttles);
         delegates = new Delegates(services, registry::freeProcessId);
         sessions =
                 new SessionFactory(
@@ -373,7 +379,7 @@ public final class QuorateSql
         utilities.logSettings().setOwnSlowMillis(millis);
     }
 
-    /// Gives later sessions the value of `listen_addresses`, `log_timezone`, `ssl_cert_file` or `ssl_key_file`.
+    /// Gives later sessions the value of `listen_addresses`, `log_timezone`, `ssl_ca_file`, `ssl_cert_file` or `ssl_key_file`.
     public void reportSetting(String name, String value) {
         services.settings().set(name, value);
     }
@@ -387,6 +393,17 @@ public final class QuorateSql
     @Override
     public LoginLog loginLog() {
         return new LoginAudit(utilities.logSettings(), schemas::catalog);
+    }
+
+    /// For Quorate's own modules, as [#loginLog].
+    @Override
+    public LoginPath loginPath() {
+        return loginPath;
+    }
+
+    /// Removes the setting `hba_rules` from the cluster. Throws while the cluster does not answer.
+    public void resetHostRules() {
+        loginPolicy.resetRules();
     }
 
     /// For Quorate's own modules, as [#loginLog].

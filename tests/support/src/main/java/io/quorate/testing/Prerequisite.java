@@ -19,6 +19,7 @@ public enum Prerequisite {
     PYTHON,
     DJANGO,
     RUBY,
+    HAPROXY,
     PGBOUNCER,
     PGTAP,
     PG_ACTIVITY,

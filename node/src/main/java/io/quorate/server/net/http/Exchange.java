@@ -10,8 +10,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.handler.ssl.SslHandler;
-import java.net.InetSocketAddress;
+import io.quorate.pgwire.internal.ClientSecurity;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
@@ -149,8 +148,7 @@ final class Exchange extends SimpleChannelInboundHandler<FullHttpRequest> {
                 query,
                 headers,
                 message.content().toString(StandardCharsets.UTF_8),
-                (InetSocketAddress) context.channel().remoteAddress(),
-                context.pipeline().get(SslHandler.class) != null);
+                ClientSecurity.originOf(context.channel()));
     }
 
     private void restartTimeout(ChannelHandlerContext context) {

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.common.descriptor.DescriptorBudget;
+import io.quorate.pgwire.internal.ProxyProtocol;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
@@ -55,13 +56,14 @@ public final class HttpListener implements AutoCloseable {
             @Nullable Supplier<SSLContext> tls,
             Function<Request, Response> handler)
             throws IOException {
-        this(address, tls, handler, DescriptorBudget.ofThisProcess(1).listenerSockets());
+        this(address, tls, ProxyProtocol.NONE, handler, DescriptorBudget.ofThisProcess(1).listenerSockets());
     }
 
     /// @param connectionsMax beyond this, the oldest is closed
     public HttpListener(
             InetSocketAddress address,
             @Nullable Supplier<SSLContext> tls,
+            ProxyProtocol proxies,
             Function<Request, Response> handler,
             int connectionsMax)
             throws IOException {
@@ -79,6 +81,7 @@ public final class HttpListener implements AutoCloseable {
                                 new ChannelInitializer<SocketChannel>() {
                                     @Override
                                     protected void initChannel(SocketChannel channel) {
+                                        proxies.accept(channel);
                                         accept(channel, tls, handler);
                                     }
                                 })

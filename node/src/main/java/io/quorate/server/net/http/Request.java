@@ -1,5 +1,6 @@
 package io.quorate.server.net.http;
 
+import io.quorate.sql.internal.login.ClientOrigin;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
@@ -8,15 +9,18 @@ import java.util.Map;
 /// @param path decoded, without the query
 /// @param query the first value of each parameter
 /// @param headers by lower-case name; repeated ones are joined by commas
-/// @param isEncrypted whether it came over TLS
 public record Request(
         String method,
         String path,
         Map<String, String> query,
         Map<String, String> headers,
         String body,
-        InetSocketAddress remote,
-        boolean isEncrypted) {
+        ClientOrigin origin) {
+
+    /// The client's address, also behind a listed proxy.
+    public InetSocketAddress remote() {
+        return origin.address();
+    }
 
     /// Empty if it was not sent.
     public String header(String lowerCaseName) {

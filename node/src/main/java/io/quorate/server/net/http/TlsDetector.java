@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import io.quorate.pgwire.internal.ClientSecurity;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -23,9 +24,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         if (message instanceof ByteBuf bytes
                 && bytes.isReadable()
                 && bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
-            SSLEngine engine = contexts.get().createSSLEngine();
-            engine.setUseClientMode(false);
-            engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+            SSLEngine engine = ClientSecurity.startTls(context.channel(), contexts, false);
             context.pipeline().addAfter(context.name(), null, new SslHandler(engine));
         }
         context.fireChannelRead(message);

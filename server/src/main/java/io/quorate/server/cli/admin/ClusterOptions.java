@@ -1,8 +1,12 @@
 package io.quorate.server.cli.admin;
 
+import io.quorate.server.security.NodeCertificates;
 import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.tools.ConnectionUrl;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -26,6 +30,26 @@ public final class ClusterOptions {
     private String url = "";
 
     Connection connect() throws SQLException {
+        return connect("");
+    }
+
+    /// Connects with the node's certificate in a directory, unless the URL names a certificate.
+    Connection connectAsNode(Path certificates) throws SQLException {
+        return connect(
+                url.contains("sslcert=")
+                        ? ""
+                        : "sslcert=%s&sslkey=%s"
+                                .formatted(
+                                        encoded(certificates.resolve(NodeCertificates.CERTIFICATE_FILE)),
+                                        encoded(certificates.resolve(NodeCertificates.KEY_FILE))));
+    }
+
+    private static String encoded(Path file) {
+        return URLEncoder.encode(file.toString(), StandardCharsets.UTF_8);
+    }
+
+    /// @param parameters to add to the URL's own; may be empty
+    private Connection connect(String parameters) throws SQLException {
         Properties properties = new Properties();
         properties.setProperty("user", ConnectionUrl.DEFAULT_NAME);
         properties.setProperty("ApplicationName", DrainWire.ADMIN_APPLICATION);
@@ -38,6 +62,9 @@ public final class ClusterOptions {
                 url.matches("jdbc:postgresql:(?!//).*")
                         ? url
                         : ConnectionUrl.parse(url).toJdbc(ConnectionUrl.DEFAULT_NAME);
+        if (!parameters.isEmpty()) {
+            jdbc += (jdbc.contains("?") ? "&" : "?") + parameters;
+        }
         return Connections.open(ConnectionUrl.completed(jdbc, System.getenv()), properties);
     }
 

@@ -7,6 +7,7 @@ import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.internal.ProcessIds;
 import java.io.PrintWriter;
 import java.net.ConnectException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -85,6 +86,12 @@ public final class DrainCommand implements Callable<Integer> {
     @Option(names = "--cancel", description = "let a draining or drained node serve again")
     private boolean cancel;
 
+    @Option(
+            names = "--certs",
+            paramLabel = "DIR",
+            description = "the node's certificates; on its machine, their key replaces the password (default: QUORATE_CERTS)")
+    private String certificates = System.getenv().getOrDefault("QUORATE_CERTS", "");
+
     private int node;
     private String shown = "";
 
@@ -147,8 +154,31 @@ public final class DrainCommand implements Callable<Integer> {
                 || ErrorCode.UNDEFINED_OBJECT.sqlState().equals(failure.getSQLState());
     }
 
+    /// Logs in with the node's key. If that fails, as for a user who cannot read it, the password
+    /// may still do.
+    private Connection connect() throws SQLException {
+        if (certificates.isEmpty()) {
+            return cluster.connect();
+        }
+        try {
+            return cluster.connectAsNode(Path.of(certificates));
+        } catch (SQLException withKey) {
+            try {
+                return cluster.connect();
+            } catch (SQLException withoutKey) {
+                if (Objects.equals(withKey.getMessage(), withoutKey.getMessage())) {
+                    throw withoutKey;
+                }
+                throw new SQLException(
+                        withoutKey.getMessage() + "; with the node's key: " + withKey.getMessage(),
+                        withoutKey.getSQLState(),
+                        withoutKey.getCause());
+            }
+        }
+    }
+
     private void attempt() throws SQLException {
-        try (Connection connection = cluster.connect();
+        try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             node = named.isPresent() ? named.getAsInt() : gatewayOf(connection);
             if (cancel) {

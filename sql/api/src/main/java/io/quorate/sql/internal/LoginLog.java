@@ -13,7 +13,7 @@ public interface LoginLog {
 
     /// What a client claims to be. None of its texts is verified.
     ///
-    /// @param via `sql` or `console`
+    /// @param via `sql`, `console`, or `node_key` for SQL with a node's certificate
     record Attempt(String via, String user, String database, @Nullable InetSocketAddress remote) {}
 
     void accepted(Attempt attempt, int processId);

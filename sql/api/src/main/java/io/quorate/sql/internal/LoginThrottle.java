@@ -17,6 +17,10 @@ import java.util.Set;
 /// applications may share an address, so a user whose last attempt from it succeeded is exempt. Users who keep failing,
 /// like a pool with an old password, wait in a queue of their own, so that they cannot crowd the others out.
 public final class LoginThrottle {
+    /// The cluster setting that turns the throttle off.
+    public static final String SETTING = "login_throttle";
+
+    private static final String TOO_MANY = "too many failed logins from your address";
     private static final int FREE_FAILURES = 5;
     private static final long FIRST_DELAY_NANOS = 62_500_000L;
     private static final int DOUBLINGS_MAX = 4;
@@ -95,8 +99,7 @@ public final class LoginThrottle {
             long waitNanos = Math.max(0, lastTurnNanos + spacingNanos - now);
             if (waitNanos > WAIT_NANOS_MAX) {
                 throw new QuorateException(
-                                ErrorCode.TOO_MANY_CONNECTIONS,
-                                "too many failed logins from your address")
+                                ErrorCode.TOO_MANY_CONNECTIONS, TOO_MANY)
                         .withHint("Try again in a few seconds.");
             }
             lastTurnNanos = now + waitNanos;
@@ -114,6 +117,11 @@ public final class LoginThrottle {
         if (waitNanos > 0) {
             env.tasks().sleepNanos(waitNanos);
         }
+    }
+
+    /// Whether [#awaitTurn] has thrown this error.
+    public static boolean hasRefused(QuorateException error) {
+        return error.message().equals(TOO_MANY);
     }
 
     public synchronized void record(SocketAddress client, String user, boolean succeeded) {

@@ -39,6 +39,7 @@ public final class RequiredPrivileges {
     private static final Set<String> RESTRICTED =
             Set.of(
                     "pg_authid",
+                    "pg_hba_file_rules",
                     "pg_shadow",
                     "pg_statistic",
                     "pg_statistic_ext_data",

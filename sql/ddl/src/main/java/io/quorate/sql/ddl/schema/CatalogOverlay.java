@@ -92,6 +92,11 @@ public final class CatalogOverlay {
         change(Catalog.SHARED, objects -> objects.with(role));
     }
 
+    /// @param value null to reset the cluster's setting
+    public void putSetting(String name, @Nullable String value) {
+        changeDatabases(out -> out.putSetting(name, value), working.withSetting(name, value));
+    }
+
     /// Changes the objects of one scope, and removes the comments and rights that lose their object.
     void change(long scope, UnaryOperator<SchemaObjects> change) {
         SchemaObjects before = working.objects(scope);

@@ -383,8 +383,7 @@ public final class SchemaTransaction {
     /// @param value null to reset the cluster's setting
     public void putSetting(String name, @Nullable String value) {
         requireInStatement();
-        overlay.changeDatabases(
-                out -> out.putSetting(name, value), catalog().withSetting(name, value));
+        overlay.putSetting(name, value);
     }
 
     /// Removes a database with everything in it. Its rows are left to [DeadStorages].

@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.internal.login.LoginPath;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.DateTimes;
@@ -61,15 +62,9 @@ public final class Logins {
     /// As [io.quorate.sql.api.SqlEngine#verifier].
     public @Nullable ScramVerifier verifier(String user) {
         storeInitialPassword();
-        Schema schema = roles();
-        RoleDescriptor role = RoleDirectory.find(schema, user);
-        ScramVerifier secret = RoleDirectory.superuser(schema).password();
-        ScramVerifier own = role == null ? null : role.password();
-        if (role != null && own != null) {
-            return isExpired(role) ? own.unmatchable() : own;
-        }
-        if (secret != null) {
-            return secret.decoy(user);
+        RoleDescriptor role = RoleDirectory.find(roles(), user);
+        if (superuserHasPassword() || (role != null && role.password() != null)) {
+            return requiredVerifier(user);
         }
         // Anybody can log in as the superuser and list the roles, so there is nothing to hide.
         if (loginRole(user).oid() != RoleDirectory.SUPERUSER) {
@@ -77,6 +72,26 @@ public final class Logins {
                     .withHint("Give it one with ALTER ROLE … PASSWORD.");
         }
         return null;
+    }
+
+    /// Returns the verifier for a user whom a host rule asks for a password, even if that is the
+    /// superuser without one. For a user without a password it is a decoy.
+    ScramVerifier requiredVerifier(String user) {
+        storeInitialPassword();
+        Schema schema = roles();
+        RoleDescriptor role = RoleDirectory.find(schema, user);
+        ScramVerifier own = role == null ? null : role.password();
+        if (role != null && own != null) {
+            return isExpired(role) ? own.unmatchable() : own;
+        }
+        for (RoleDescriptor other : RoleDirectory.all(schema)) {
+            ScramVerifier secret = other.password();
+            if (secret != null) {
+                return secret.decoy(user);
+            }
+        }
+        // No role has a password, so all users get this answer.
+        throw LoginPath.wrongPassword(user);
     }
 
     /// Throws INVALID_AUTHORIZATION_SPECIFICATION unless the role exists and has LOGIN.

@@ -5,6 +5,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.internal.LoginThrottle;
+import io.quorate.sql.internal.login.HostRules;
 import io.quorate.txn.internal.AgeLimit;
 import java.util.Map;
 import java.util.TreeSet;
@@ -33,6 +35,8 @@ public final class ClusterSettings {
             Stream.concat(
                             Stream.of(
                                     define(HISTORY_RETENTION, "10min", RETENTION),
+                                    define(HostRules.SETTING, "", ValueRule.hostRules()),
+                                    define(LoginThrottle.SETTING, "on", ValueRule.bool()),
                                     define(AgeLimit.SETTING, "1d", AGE),
                                     define(COPY_RATE, COPY_MEGABYTES_DEFAULT + "MB", RATE),
                                     define(TablePlacement.LEADER_ZONE, "", ValueRule.Input::value)),

@@ -15,6 +15,8 @@ public final class NodeSettings {
                             "",
                             "log_timezone",
                             "UTC",
+                            "ssl_ca_file",
+                            "",
                             "ssl_cert_file",
                             "",
                             "ssl_key_file",

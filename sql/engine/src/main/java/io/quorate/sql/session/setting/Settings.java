@@ -8,6 +8,7 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
+import io.quorate.sql.internal.login.HostRules;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.textsearch.Configuration;
 import java.util.ArrayList;
@@ -188,7 +189,7 @@ public final class Settings {
     }
 
     private boolean mayRead(String key) {
-        return !key.equals(DATA_DIRECTORY) || readsAll.getAsBoolean();
+        return !(key.equals(DATA_DIRECTORY) || key.equals(HostRules.SETTING)) || readsAll.getAsBoolean();
     }
 
     /// Whether statements must not use users' views, as `pg_dump` asks.

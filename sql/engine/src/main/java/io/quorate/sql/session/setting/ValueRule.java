@@ -2,6 +2,7 @@ package io.quorate.sql.session.setting;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.internal.login.HostRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -47,6 +48,14 @@ interface ValueRule {
                         "parameter \"" + input.name() + "\" requires a Boolean value");
             }
             return truth;
+        };
+    }
+
+    /// Accepts lines in the syntax of `pg_hba.conf`, and keeps them as they are written.
+    static ValueRule hostRules() {
+        return input -> {
+            HostRules.parse(input.value()).warn(input.warnings());
+            return input.value();
         };
     }
 

@@ -6,6 +6,7 @@ import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.session.service.LoginPolicy;
 import io.quorate.sql.session.service.Logins;
 
 /// The role and database that a session logged in with. Both are checked again when its node catches up.
@@ -15,6 +16,9 @@ public final class SessionLogin {
     private final long database;
     private final int processId;
     private final Client client;
+
+    /// The value of `hba_rules` at the login.
+    private final String hostRules;
 
     /// False while the login rests on a catalog that may have been outdated.
     private boolean isConfirmed;
@@ -31,7 +35,9 @@ public final class SessionLogin {
         this.database = database;
         this.processId = processId;
         this.client = client;
-        isConfirmed = schemas.leases().isLeased(schemas.catalog());
+        Catalog catalog = schemas.catalog();
+        hostRules = LoginPolicy.textOfRules(catalog);
+        isConfirmed = schemas.leases().isLeased(catalog);
     }
 
     public RoleDescriptor role() {
@@ -57,7 +63,7 @@ public final class SessionLogin {
     }
 
     /// Ends a session that connected while its database was being dropped, or while its node was cut off and missed a
-    /// change of the role.
+    /// change of the role or of the host rules.
     void confirm() {
         Catalog catalog = schemas.catalog();
         if (catalog.database(database) == null) {
@@ -69,6 +75,7 @@ public final class SessionLogin {
         }
         try {
             Logins.confirm(role, catalog.schema(database));
+            LoginPolicy.confirm(hostRules, catalog);
         } catch (QuorateException outdated) {
             client.disconnect();
             throw outdated;

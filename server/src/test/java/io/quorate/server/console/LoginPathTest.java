@@ -1,0 +1,313 @@
+package io.quorate.server.console;
+
+import static io.quorate.server.console.ServedCluster.run;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.pgwire.ClientTls;
+import io.quorate.pgwire.internal.ProxyProtocol;
+import io.quorate.server.cli.QuorateCommand;
+import io.quorate.server.console.ServedCluster.Reply;
+import io.quorate.server.net.http.HttpListener;
+import io.quorate.server.node.LocalCluster;
+import io.quorate.server.node.NodeFaults;
+import io.quorate.server.node.QuorateNode;
+import io.quorate.server.security.CertificateAuthority;
+import io.quorate.server.security.ClientTlsFactory;
+import io.quorate.server.security.NodeCertificates;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Host rules, certificates and proxies on one node, for SQL, the console and the commands.
+/// `HostRulesOracleTest` compares the rules' verdicts with PostgreSQL's.
+@Timeout(120)
+final class LoginPathTest {
+    private static final String PROXY = "127.0.0.9";
+    private static final String ANN = "user=ann&password=right";
+
+    @TempDir private static Path directory;
+    private static Path certs;
+    private static LocalCluster cluster;
+    private static QuorateNode node;
+    private static HttpListener http;
+    private static Connection admin;
+
+    @BeforeAll
+    static void start() throws IOException, SQLException {
+        certs = directory.resolve("certs");
+        assertThat(cert("db1.example.com", "192.0.2.7", "2001:db8::1")).isZero();
+        assertThat(cert("--client=ann", "--client-out=" + directory.resolve("ann"))).isZero();
+        cluster =
+                LocalCluster.start(
+                        1,
+                        directory.resolve("data"),
+                        1,
+                        NodeFaults.NONE,
+                        (_, reason, cause) -> {
+                            throw new AssertionError(reason, cause);
+                        });
+        node = cluster.nodes().getFirst();
+        node.setInitialPassword("secret", false);
+        node.trustProxies(List.of(PROXY));
+        NodeCertificates certificates = new NodeCertificates(certs);
+        cluster.listen("127.0.0.1", 0, true, new ClientTls(certificates, ClientTls.Plaintext.ANY));
+        http =
+                new HttpListener(
+                        ServedCluster.ANY_PORT,
+                        certificates,
+                        ProxyProtocol.from(List.of(PROXY)),
+                        ServedCluster.site(node::monitor, ClientTls.Plaintext.ANY),
+                        16);
+        admin = connect("user=quorate&password=secret");
+        run(admin, "CREATE USER ann PASSWORD 'right'");
+    }
+
+    @AfterEach
+    void resetSettings() throws SQLException {
+        run(admin, "ALTER SYSTEM RESET ALL");
+    }
+
+    @AfterAll
+    static void stop() throws SQLException {
+        admin.close();
+        http.close();
+        cluster.close();
+    }
+
+    @Test
+    void aBadRuleIsRefusedWithItsLineAndChangesNothing() throws SQLException {
+        setRules("host all all ::1/128 md5");
+        Map.ofEntries(
+                        Map.entry("local all all peer", "connection type \"local\""),
+                        Map.entry("host all all all trust", "method \"trust\""),
+                        Map.entry("host all all all", "end-of-line before authentication method"),
+                        Map.entry("host all all 10.0.0.0/33 reject", "invalid CIDR mask"),
+                        Map.entry("host all all 010.0.0.0/8 reject", "not an IP address"),
+                        Map.entry("host all all samenet reject", "not an IP address"),
+                        Map.entry("host all all ::ffff:10.0.0.0/104 reject", "as an IPv4 address"),
+                        Map.entry("host all all 10.0.0.0 ffff:: reject", "do not match"),
+                        Map.entry("host all @admins all reject", "files are not supported"),
+                        Map.entry("host /^a all all reject", "regular expressions"),
+                        Map.entry("host \"all all all reject", "quote is not closed"),
+                        Map.entry("host,hostssl all all all reject", "multiple values"),
+                        Map.entry("host all all all cert", "only supported on hostssl"),
+                        Map.entry("hostssl all all all cert map=staff", "option \"map=staff\""),
+                        Map.entry("hostssl all all all cert clientcert=verify-ca", "only accepts"))
+                .forEach((line, reason) ->
+                        assertThatThrownBy(() -> setRules("# first\nhost all \\\n all all md5\n" + line))
+                                .hasMessageContainingAll("invalid line 4", reason, line));
+        assertThatThrownBy(() -> setRules("#".repeat(300_000))).hasMessageContaining("at most");
+        assertThat(run(admin, "SELECT r::text FROM pg_hba_file_rules r"))
+                .containsExactly("(1,host,{all},{all},::1,ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff,md5,,)");
+    }
+
+    @Test
+    void anOrdinaryRoleNeitherReadsNorChangesTheRules() throws SQLException {
+        try (Connection ann = connect(ANN)) {
+            for (String sql : List.of("SHOW hba_rules", "TABLE pg_hba_file_rules", "ALTER SYSTEM RESET hba_rules")) {
+                assertThatThrownBy(() -> run(ann, sql)).hasFieldOrPropertyWithValue("SQLState", "42501");
+            }
+            assertThat(run(ann, "SELECT 1 FROM pg_settings WHERE name = 'hba_rules'")).isEmpty();
+        }
+    }
+
+    @Test
+    void aNodesKeyUndoesALockoutAndDrainsWithoutAPassword() throws SQLException {
+        setRules("host all all all reject");
+        assertThat(verdict("user=quorate&password=secret")).contains("rejects connection");
+        assertThat(verdict("user=ann" + key(certs, "node"))).contains("rejects connection");
+        assertThat(verdict("user=quorate" + key(directory.resolve("ann"), "client"))).contains("rejects connection");
+        String url = "--url=postgresql://127.0.0.1:" + node.port();
+        assertThat(command("drain", "self", "--cancel", url, "--certs=" + certs)).isZero();
+        try (Connection holder = connect("user=quorate" + key(certs, "node"))) {
+            run(holder, "ALTER SYSTEM RESET hba_rules");
+        }
+        assertThat(verdict(ANN)).isEqualTo("ann");
+
+        setRules("host all all all reject");
+        node.monitor().sql().resetHostRules();
+        assertThat(verdict(ANN)).isEqualTo("ann");
+    }
+
+    @Test
+    void withoutAClientAuthorityOtherCertificatesAreIgnored(@TempDir Path other) throws IOException, SQLException {
+        Instant now = Instant.now();
+        CertificateAuthority.read(directory.resolve("ca")).issueForClient(other, "quorate", now, Duration.ofDays(1));
+        Path aside = Files.move(certs.resolve("client-ca.crt"), other.resolve("aside"));
+        try {
+            assertThat(verdict(ANN + key(other, "client"))).isEqualTo("ann");
+            assertThat(verdict("user=quorate&password=wrong" + key(other, "client"))).contains("password authentication failed");
+            assertThat(verdict("user=quorate" + key(certs, "node"))).isEqualTo("quorate");
+            setRules("hostssl all all all cert");
+            assertThat(verdict("user=quorate" + key(other, "client"))).contains("root certificate store");
+        } finally {
+            Files.move(aside, certs.resolve("client-ca.crt"));
+        }
+    }
+
+    @Test
+    void clientsSeeTheServersOwnCertificateWithoutARestart(@TempDir Path other) throws IOException {
+        Instant now = Instant.now();
+        CertificateAuthority.create(other.resolve("ca"), now).issue(other, List.of("127.0.0.1"), now, Duration.ofDays(99));
+        String trusting = ANN + "&channelBinding=require&sslmode=verify-full&sslrootcert=";
+        try {
+            Files.copy(other.resolve("node.crt"), certs.resolve("server.crt"));
+            assertThat(verdict(trusting + certs.resolve("ca.crt"))).as("it lacks its key").isEqualTo("ann");
+            Files.copy(other.resolve("node.key"), certs.resolve("server.key"));
+            assertThat(verdict(trusting + other.resolve("ca.crt"))).isEqualTo("ann");
+            assertThat(verdict(trusting + certs.resolve("ca.crt"))).contains("SSL error");
+            assertThat(verdict("user=quorate" + key(certs, "node"))).isEqualTo("quorate");
+            assertThat(new NodeCertificates(certs).expiry()).isBefore(now.plus(Duration.ofDays(100)));
+        } finally {
+            Files.deleteIfExists(certs.resolve("server.crt"));
+            Files.deleteIfExists(certs.resolve("server.key"));
+        }
+    }
+
+    @Test
+    void aRenewalKeepsTheNamesAndNoClientGetsThatOfNodes() throws IOException {
+        assertThat(cert()).isZero();
+        assertThat(CertificateAuthority.hostsIn(certs))
+                .containsExactly("db1.example.com", "192.0.2.7", "2001:db8::1", "localhost", "127.0.0.1", "::1");
+        assertThat(cert("--client=Quorate-Node", "--client-out=" + directory.resolve("no"))).isNotZero();
+        assertThat(directory.resolve("no")).doesNotExist();
+    }
+
+    @Test
+    void theConsoleObeysTheRulesAtEachRequest() throws IOException, SQLException {
+        setRules("host all ann 192.0.2.0/24 scram-sha-256");
+        assertThat(logIn("127.0.0.1", "", "right").body()).contains("no pg_hba.conf entry");
+        String token = logIn(PROXY, header("192.0.2.1"), "right").json().get("token").asText();
+        String request = "GET /api/session HTTP/1.0\r\nHost: localhost\r\nAuthorization: Bearer " + token + "\r\n\r\n";
+        assertThat(send(PROXY, header("192.0.2.2") + request).status()).isEqualTo(200);
+        assertThat(send(PROXY, header("198.51.100.1") + request).status()).isEqualTo(401);
+        setRules("host all ann all reject");
+        assertThat(send(PROXY, header("192.0.2.2") + request).status()).isEqualTo(401);
+    }
+
+    @Test
+    void theConsoleTakesAClientCertificate() throws Exception {
+        setRules("hostssl all all all cert");
+        Properties files = new Properties();
+        files.setProperty("sslmode", "require");
+        files.setProperty("sslcert", directory.resolve("ann/client.crt").toString());
+        files.setProperty("sslkey", directory.resolve("ann/client.key").toString());
+        for (String user : List.of("ann", "quorate")) {
+            Socket socket = new ClientTlsFactory(files).createSocket(InetAddress.getLoopbackAddress(), http.address().getPort());
+            assertThat(exchange(socket, loginRequest(user, "")).status()).isEqualTo(user.equals("ann") ? 200 : 401);
+        }
+    }
+
+    @Test
+    void onlyAListedProxyNamesTheClientAndItMustDoSo() throws IOException {
+        assertThat(logIn("127.0.0.1", header("192.0.2.1"), "right").status()).isEqualTo(400);
+        assertThat(logIn(PROXY, "", "right").body()).contains("PROXY header");
+        assertThat(verdict(ANN + "&localSocketAddress=" + PROXY)).contains("PROXY header");
+        assertThat(verdict("user=quorate&localSocketAddress=" + PROXY + key(certs, "node"))).isEqualTo("quorate");
+        assertThat(send(PROXY, "GET /health/live HTTP/1.0\r\n\r\n").status()).isEqualTo(200);
+        try (Socket socket = socketFrom(PROXY)) {
+            socket.getOutputStream().write(header("nowhere").getBytes(UTF_8));
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void withoutTheThrottleAnOldPasswordKeepsNobodyOut() throws IOException, SQLException {
+        run(admin, "ALTER SYSTEM SET login_throttle = off");
+        List<Socket> waiting = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            assertThat(logIn("127.0.0.7", "", "old").status()).isEqualTo(401);
+        }
+        for (int i = 0; i < 12; i++) {
+            waiting.add(socketFrom("127.0.0.7"));
+            waiting.getLast().getOutputStream().write(loginRequest("ann", "old").getBytes(UTF_8));
+        }
+        assertThat(logIn("127.0.0.7", "", "right").status()).isEqualTo(200);
+        for (Socket socket : waiting) {
+            assertThat(exchange(socket, "").status()).isEqualTo(401);
+        }
+    }
+
+    private static void setRules(String rules) throws SQLException {
+        run(admin, "ALTER SYSTEM SET hba_rules = $$" + rules + "$$");
+    }
+
+    private static Connection connect(String options) throws SQLException {
+        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + node.port() + "/quorate?" + options);
+    }
+
+    /// Returns the session's user, or the error.
+    private static String verdict(String options) {
+        try (Connection connection = connect(options)) {
+            return run(connection, "SELECT current_user").getFirst();
+        } catch (SQLException refused) {
+            return refused.getMessage();
+        }
+    }
+
+    private static String key(Path folder, String name) {
+        return "&sslmode=require&sslfactory=%s&sslcert=%s&sslkey=%s"
+                .formatted(ClientTlsFactory.class.getName(), folder.resolve(name + ".crt"), folder.resolve(name + ".key"));
+    }
+
+    private static int cert(String... arguments) {
+        List<String> all = new ArrayList<>(List.of("cert", "--ca=" + directory.resolve("ca"), "--out=" + certs));
+        all.addAll(List.of(arguments));
+        return command(all.toArray(String[]::new));
+    }
+
+    private static int command(String... arguments) {
+        return QuorateCommand.run(new PrintWriter(new StringWriter()), arguments);
+    }
+
+    private static String header(String client) {
+        return "PROXY TCP4 " + client + " 127.0.0.1 40000 8433\r\n";
+    }
+
+    private static String loginRequest(String user, String password) {
+        String body = "{\"user\": \"" + user + "\", \"password\": \"" + password + "\"}";
+        return "POST /api/login HTTP/1.0\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: "
+                + body.length() + "\r\n\r\n" + body;
+    }
+
+    private static Reply logIn(String source, String header, String password) throws IOException {
+        return send(source, header + loginRequest("ann", password));
+    }
+
+    private static Reply send(String source, String request) throws IOException {
+        return exchange(socketFrom(source), request);
+    }
+
+    private static Socket socketFrom(String source) throws IOException {
+        return new Socket(InetAddress.getLoopbackAddress(), http.address().getPort(), InetAddress.ofLiteral(source), 0);
+    }
+
+    private static Reply exchange(Socket socket, String request) throws IOException {
+        try (socket) {
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            String[] reply = new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
+            return new Reply(Integer.parseInt(reply[0].substring(9, 12)), reply[0], reply[1]);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.sql.internal.login;
+
+import java.net.InetSocketAddress;
+
+/// What a connection shows of its client before a login.
+///
+/// @param address the client's own, also behind a listed proxy
+/// @param lacksProxyHeader whether a listed proxy has connected without naming its client
+public record ClientOrigin(
+        InetSocketAddress address,
+        boolean lacksProxyHeader,
+        boolean isEncrypted,
+        Certificate certificate) {
+
+    /// What the client's certificate proves.
+    public sealed interface Certificate {
+        /// The node has no authority for client certificates.
+        record Unverifiable() implements Certificate {}
+
+        /// The client has sent no valid client certificate.
+        record Absent() implements Certificate {}
+
+        /// The client has a valid client certificate.
+        ///
+        /// @param commonName empty if the subject has none
+        record OfClient(String commonName) implements Certificate {}
+
+        /// The client holds a node's key, and runs on this node's machine.
+        record OfNode() implements Certificate {}
+    }
+
+    /// Returns the origin of a direct connection without TLS.
+    public static ClientOrigin plaintext(InetSocketAddress address) {
+        return new ClientOrigin(address, false, false, new Certificate.Absent());
+    }
+}
