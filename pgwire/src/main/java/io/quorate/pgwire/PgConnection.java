@@ -234,8 +234,12 @@ final class PgConnection implements Client {
         String database = startup.parameters().getOrDefault("database", "");
         ClientOrigin origin = authentication.origin();
         LoginAttempt login = new LoginAttempt(user, database.isEmpty() ? user : database, origin);
-        String via = origin.certificate() instanceof ClientOrigin.Certificate.OfNode ? "node_key" : "sql";
-        LoginLog.Attempt attempt = new LoginLog.Attempt(via, user, login.database(), origin.address());
+        String via =
+                origin.certificate() instanceof ClientOrigin.Certificate.OfNode
+                        ? "node_key"
+                        : "sql";
+        LoginLog.Attempt attempt =
+                new LoginLog.Attempt(via, user, login.database(), origin.address());
         try {
             Session session = logIn(startup, login);
             if (session != null && engine instanceof LoginLog.Source source) {

@@ -80,7 +80,13 @@ public final class PgServer implements AutoCloseable {
             int socketsMax,
             List<String> proxies) {
         return new PgServer(
-                env, engine, address, tls, socketsMax, ProxyProtocol.from(proxies), StartupGate.TIMEOUT);
+                env,
+                engine,
+                address,
+                tls,
+                socketsMax,
+                ProxyProtocol.from(proxies),
+                StartupGate.TIMEOUT);
     }
 
     PgServer(

@@ -341,7 +341,8 @@ public final class QuorateNode implements AutoCloseable {
         if (tls != null && tls.contexts() instanceof NodeCertificates certificates) {
             monitor.watchCertificate(certificates::expiry);
             Path clientAuthority = certificates.clientAuthorityFile();
-            sql.reportSetting("ssl_ca_file", clientAuthority == null ? "" : clientAuthority.toString());
+            sql.reportSetting(
+                    "ssl_ca_file", clientAuthority == null ? "" : clientAuthority.toString());
             sql.reportSetting("ssl_cert_file", certificates.certificateFile().toString());
             sql.reportSetting("ssl_key_file", certificates.keyFile().toString());
         }

@@ -190,8 +190,7 @@ public final class CertificateAuthority {
     /// `client.pk8`. Returns the end of its validity.
     public Instant issueForClient(Path directory, String role, Instant now, Duration lifetime)
             throws IOException {
-        X500Name subject =
-                new X500Name(new RDN[] {new RDN(BCStyle.CN, new DERUTF8String(role))});
+        X500Name subject = new X500Name(new RDN[] {new RDN(BCStyle.CN, new DERUTF8String(role))});
         if (subject.equals(new X500Name(NodeCertificates.COMMON_NAME))) {
             throw new IOException("\"" + role + "\" is the name of nodes, not of a client");
         }
@@ -228,7 +227,11 @@ public final class CertificateAuthority {
 
     /// Begins a certificate that cannot sign others, and that ends no later than the authority.
     private X509v3CertificateBuilder leaf(
-            X500Principal subject, KeyPair keys, Instant now, Duration lifetime, KeyPurposeId... purposes)
+            X500Principal subject,
+            KeyPair keys,
+            Instant now,
+            Duration lifetime,
+            KeyPurposeId... purposes)
             throws IOException, GeneralSecurityException {
         X509Certificate issuer = certificates.getFirst();
         Instant end =

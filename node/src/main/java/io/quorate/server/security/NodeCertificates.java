@@ -130,7 +130,15 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
     }
 
     private List<String> stamps() {
-        return Stream.of(AUTHORITY_FILE, CERTIFICATE_FILE, KEY_FILE, SERVER_CERTIFICATE_FILE, SERVER_KEY_FILE, CLIENT_AUTHORITY_FILE).map(this::stamp).toList();
+        return Stream.of(
+                        AUTHORITY_FILE,
+                        CERTIFICATE_FILE,
+                        KEY_FILE,
+                        SERVER_CERTIFICATE_FILE,
+                        SERVER_KEY_FILE,
+                        CLIENT_AUTHORITY_FILE)
+                .map(this::stamp)
+                .toList();
     }
 
     private String stamp(String name) {
@@ -160,10 +168,14 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
             trust.checkClientTrusted(chain, key.getAlgorithm());
             trust.checkServerTrusted(chain, "UNKNOWN");
             ClientTrust clients = new ClientTrust(trust, clientAuthorities());
-            boolean hasServerCertificate = isPresent(SERVER_CERTIFICATE_FILE) || isPresent(SERVER_KEY_FILE);
-            X509Certificate[] served = hasServerCertificate ? chainIn(SERVER_CERTIFICATE_FILE) : chain;
+            boolean hasServerCertificate =
+                    isPresent(SERVER_CERTIFICATE_FILE) || isPresent(SERVER_KEY_FILE);
+            X509Certificate[] served =
+                    hasServerCertificate ? chainIn(SERVER_CERTIFICATE_FILE) : chain;
             PrivateKey servedKey =
-                    hasServerCertificate ? PemFiles.key(directory.resolve(SERVER_KEY_FILE), served[0]) : key;
+                    hasServerCertificate
+                            ? PemFiles.key(directory.resolve(SERVER_KEY_FILE), served[0])
+                            : key;
             // Public chains may end in an expired certificate that clients do not need.
             Instant servedExpiry = served[0].getNotAfter().toInstant();
             return new Loaded(
@@ -191,7 +203,8 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
         return PemFiles.certificates(directory.resolve(name)).toArray(X509Certificate[]::new);
     }
 
-    private @Nullable X509TrustManager clientAuthorities() throws GeneralSecurityException, IOException {
+    private @Nullable X509TrustManager clientAuthorities()
+            throws GeneralSecurityException, IOException {
         return isPresent(CLIENT_AUTHORITY_FILE)
                 ? trustIn(PemFiles.certificates(directory.resolve(CLIENT_AUTHORITY_FILE)))
                 : null;

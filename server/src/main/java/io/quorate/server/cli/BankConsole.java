@@ -53,8 +53,8 @@ final class BankConsole implements DemoNodes.Console {
                             InetAddress.getLoopbackAddress(),
                             HttpPort.defaults(List.of()),
                             null,
- ProxyProtocol.NONE,
- site,
+                            ProxyProtocol.NONE,
+                            site,
                             1);
         } catch (IOException noPort) {
             throw new UncheckedIOException(noPort);

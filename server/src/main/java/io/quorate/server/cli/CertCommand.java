@@ -56,18 +56,21 @@ final class CertCommand implements Callable<Integer> {
     @Option(
             names = "--client",
             paramLabel = "ROLE",
-            description = "make a client certificate for this role instead, and add its authority to client-ca.crt in --out")
+            description =
+                    "make a client certificate for this role instead, and add its authority to client-ca.crt in --out")
     private @Nullable String role;
 
     @Option(
             names = "--client-out",
             paramLabel = "DIR",
-            description = "where to write client.crt, client.key and client.pk8 (default: quorate-clients/ROLE)")
+            description =
+                    "where to write client.crt, client.key and client.pk8 (default: quorate-clients/ROLE)")
     private @Nullable Path clientOut;
 
     @Parameters(
             paramLabel = "HOST",
-            description = "names and addresses that clients connect to, besides loopback (default: those of the certificate in --out)")
+            description =
+                    "names and addresses that clients connect to, besides loopback (default: those of the certificate in --out)")
     private List<String> hosts = new ArrayList<>();
 
     @Override
@@ -96,10 +99,12 @@ final class CertCommand implements Callable<Integer> {
             throw new IllegalStateException("--client needs the name of a role");
         }
         if (clientOut == null && !name.matches("\\w[\\w.@-]*")) {
-            throw new IllegalStateException("give --client-out, since the role's name is no name for a directory");
+            throw new IllegalStateException(
+                    "give --client-out, since the role's name is no name for a directory");
         }
         if (!CertificateAuthority.existsIn(authority)) {
-            throw new IllegalStateException(authority + " has no authority; give the cluster's with --ca");
+            throw new IllegalStateException(
+                    authority + " has no authority; give the cluster's with --ca");
         }
         Instant now = Instant.now();
         Path home = authority.resolve("clients");
@@ -109,7 +114,8 @@ final class CertCommand implements Callable<Integer> {
                         : CertificateAuthority.create(home, now);
         Path directory = clientOut == null ? Path.of("quorate-clients", name) : clientOut;
         Instant end = signer.issueForClient(directory, name, now, Duration.ofDays(days));
-        report.printf("Wrote a client certificate to %s for %s, valid until %s.%n", directory, name, end);
+        report.printf(
+                "Wrote a client certificate to %s for %s, valid until %s.%n", directory, name, end);
         Path changed = signer.trustForClientsIn(out);
         if (changed != null) {
             report.printf("Copy %s to each node's --certs directory.%n", changed);
@@ -117,7 +123,8 @@ final class CertCommand implements Callable<Integer> {
     }
 
     private void issueForNode(PrintWriter report) throws IOException {
-        Set<String> names = new LinkedHashSet<>(hosts.isEmpty() ? CertificateAuthority.hostsIn(out) : hosts);
+        Set<String> names =
+                new LinkedHashSet<>(hosts.isEmpty() ? CertificateAuthority.hostsIn(out) : hosts);
         names.forEach(CertificateAuthority::checkHost);
         names.addAll(LOOPBACK);
         Instant now = Instant.now();

@@ -44,7 +44,7 @@ final class HttpPort implements AutoCloseable {
                         new HttpListener(
                                 new InetSocketAddress(host, ports[i]),
                                 tls == null ? null : tls.contexts(),
- proxies,
+                                proxies,
                                 site,
                                 DescriptorBudget.ofThisProcess(nodes).listenerSockets());
             } catch (IOException taken) {

@@ -170,9 +170,7 @@ final class NodeCommand implements Callable<Integer> {
         // Opened first, so that health checks are answered while the node waits for its cluster.
         AtomicReference<@Nullable NodeMonitor> running = new AtomicReference<>();
         String ownName = Addresses.parse(flags.address()).getHostString();
-        HttpPort http =
-                monitoring.open(
-                        0, 1, ownPorts, List.of(ownName), security, running::get);
+        HttpPort http = monitoring.open(0, 1, ownPorts, List.of(ownName), security, running::get);
         // A node with an injected fault must not join intact ones, even with an empty directory.
         long networkId = fault == null ? clusterId : ~clusterId;
         Guest guest = new Guest(networkId, security.peerTls());

@@ -49,7 +49,8 @@ final class SecurityOptions {
             names = "--proxy-addresses",
             paramLabel = "ADDRESS",
             split = ",",
-            description = "the IP addresses or CIDR ranges of proxies that report their clients by the PROXY protocol")
+            description =
+                    "the IP addresses or CIDR ranges of proxies that report their clients by the PROXY protocol")
     private List<String> proxyAddresses = new ArrayList<>();
 
     private @Nullable NodeCertificates certificates;

@@ -29,7 +29,8 @@ public final class ConsoleApi implements Function<Request, Response> {
     private static final String BEARER = "Bearer ";
     private static final int SEARCH_CHARS_MAX = 200;
     private static final int EVENTS_MAX = 500;
-    private static final Login OPEN = new Login(QuorateSql.SUPERUSER, QuorateSql.DATABASE, new Proof.None());
+    private static final Login OPEN =
+            new Login(QuorateSql.SUPERUSER, QuorateSql.DATABASE, new Proof.None());
 
     private final Supplier<@Nullable NodeMonitor> node;
     private final Logins logins = new Logins();
@@ -181,7 +182,8 @@ public final class ConsoleApi implements Function<Request, Response> {
 
     /// The HTTP port may be reachable where the SQL port is not, so a remote user needs a password.
     private static Response cancelJob(NodeMonitor node, Login login, Request request) {
-        if (login.proof() instanceof Proof.None && !request.remote().getAddress().isLoopbackAddress()) {
+        if (login.proof() instanceof Proof.None
+                && !request.remote().getAddress().isLoopbackAddress()) {
             return Response.text(
                     403, "without a password, jobs can be canceled only from the node's machine");
         }
@@ -213,9 +215,17 @@ public final class ConsoleApi implements Function<Request, Response> {
                     engine.loginPath()
                             .authenticate(
                                     new LoginAttempt(user, database, request.origin()),
-                                    verifier -> () -> !password.isEmpty() && verifier.matches(password));
-            Login login = new Login(user, database, Objects.requireNonNull(proof, "the request has the password"));
-            // Refuses what a SQL connection would, such as a database without the CONNECT privilege.
+                                    verifier ->
+                                            () ->
+                                                    !password.isEmpty()
+                                                            && verifier.matches(password));
+            Login login =
+                    new Login(
+                            user,
+                            database,
+                            Objects.requireNonNull(proof, "the request has the password"));
+            // Refuses what a SQL connection would, such as a database without the CONNECT
+            // privilege.
             try (ConsoleSession session = new ConsoleSession(engine, login, request.remote())) {
                 engine.loginLog().accepted(attempt, session.processId());
             }

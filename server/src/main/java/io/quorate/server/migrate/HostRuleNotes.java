@@ -29,8 +29,8 @@ final class HostRuleNotes {
 
     private static String listOf(String column) {
         return """
-                (SELECT string_agg(regexp_replace(replace(n, '"', '""'), '^([+]?)(.*[\\s,#"].*)$', '\\1"\\2"'), ',') FROM unnest(%s) n)
-                """
+        (SELECT string_agg(regexp_replace(replace(n, '"', '""'), '^([+]?)(.*[\\s,#"].*)$', '\\1"\\2"'), ',') FROM unnest(%s) n)
+        """
                 .formatted(column);
     }
 

@@ -26,8 +26,8 @@ final class HttpPortTest {
                                 LOOPBACK,
                                 new int[] {taken.getLocalPort(), 0},
                                 null,
- ProxyProtocol.NONE,
- _ -> Response.text(200, ""),
+                                ProxyProtocol.NONE,
+                                _ -> Response.text(200, ""),
                                 1)) {
             assertThat(port.address().getPort()).isNotEqualTo(taken.getLocalPort());
             assertThat(port.url()).isEqualTo("http://127.0.0.1:" + port.address().getPort());

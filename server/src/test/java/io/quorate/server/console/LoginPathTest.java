@@ -115,18 +115,25 @@ final class LoginPathTest {
                         Map.entry("hostssl all all all cert map=staff", "option \"map=staff\""),
                         Map.entry("hostssl all all all cert clientcert=verify-ca", "only accepts"))
                 .forEach((line, reason) ->
-                        assertThatThrownBy(() -> setRules("# first\nhost all \\\n all all md5\n" + line))
+                        assertThatThrownBy(() ->
+                                        setRules("# first\nhost all \\\n all all md5\n" + line))
                                 .hasMessageContainingAll("invalid line 4", reason, line));
         assertThatThrownBy(() -> setRules("#".repeat(300_000))).hasMessageContaining("at most");
         assertThat(run(admin, "SELECT r::text FROM pg_hba_file_rules r"))
-                .containsExactly("(1,host,{all},{all},::1,ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff,md5,,)");
+                .containsExactly(
+                        "(1,host,{all},{all},::1,ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff,md5,,)");
     }
 
     @Test
     void anOrdinaryRoleNeitherReadsNorChangesTheRules() throws SQLException {
         try (Connection ann = connect(ANN)) {
-            for (String sql : List.of("SHOW hba_rules", "TABLE pg_hba_file_rules", "ALTER SYSTEM RESET hba_rules")) {
-                assertThatThrownBy(() -> run(ann, sql)).hasFieldOrPropertyWithValue("SQLState", "42501");
+            for (String sql :
+                    List.of(
+                            "SHOW hba_rules",
+                            "TABLE pg_hba_file_rules",
+                            "ALTER SYSTEM RESET hba_rules")) {
+                assertThatThrownBy(() -> run(ann, sql))
+                        .hasFieldOrPropertyWithValue("SQLState", "42501");
             }
             assertThat(run(ann, "SELECT 1 FROM pg_settings WHERE name = 'hba_rules'")).isEmpty();
         }
@@ -137,7 +144,8 @@ final class LoginPathTest {
         setRules("host all all all reject");
         assertThat(verdict("user=quorate&password=secret")).contains("rejects connection");
         assertThat(verdict("user=ann" + key(certs, "node"))).contains("rejects connection");
-        assertThat(verdict("user=quorate" + key(directory.resolve("ann"), "client"))).contains("rejects connection");
+        assertThat(verdict("user=quorate" + key(directory.resolve("ann"), "client")))
+                .contains("rejects connection");
         String url = "--url=postgresql://127.0.0.1:" + node.port();
         assertThat(command("drain", "self", "--cancel", url, "--certs=" + certs)).isZero();
         try (Connection holder = connect("user=quorate" + key(certs, "node"))) {
@@ -151,16 +159,20 @@ final class LoginPathTest {
     }
 
     @Test
-    void withoutAClientAuthorityOtherCertificatesAreIgnored(@TempDir Path other) throws IOException, SQLException {
+    void withoutAClientAuthorityOtherCertificatesAreIgnored(@TempDir Path other)
+            throws IOException, SQLException {
         Instant now = Instant.now();
-        CertificateAuthority.read(directory.resolve("ca")).issueForClient(other, "quorate", now, Duration.ofDays(1));
+        CertificateAuthority.read(directory.resolve("ca"))
+                .issueForClient(other, "quorate", now, Duration.ofDays(1));
         Path aside = Files.move(certs.resolve("client-ca.crt"), other.resolve("aside"));
         try {
             assertThat(verdict(ANN + key(other, "client"))).isEqualTo("ann");
-            assertThat(verdict("user=quorate&password=wrong" + key(other, "client"))).contains("password authentication failed");
+            assertThat(verdict("user=quorate&password=wrong" + key(other, "client")))
+                    .contains("password authentication failed");
             assertThat(verdict("user=quorate" + key(certs, "node"))).isEqualTo("quorate");
             setRules("hostssl all all all cert");
-            assertThat(verdict("user=quorate" + key(other, "client"))).contains("root certificate store");
+            assertThat(verdict("user=quorate" + key(other, "client")))
+                    .contains("root certificate store");
         } finally {
             Files.move(aside, certs.resolve("client-ca.crt"));
         }
@@ -169,16 +181,20 @@ final class LoginPathTest {
     @Test
     void clientsSeeTheServersOwnCertificateWithoutARestart(@TempDir Path other) throws IOException {
         Instant now = Instant.now();
-        CertificateAuthority.create(other.resolve("ca"), now).issue(other, List.of("127.0.0.1"), now, Duration.ofDays(99));
+        CertificateAuthority.create(other.resolve("ca"), now)
+                .issue(other, List.of("127.0.0.1"), now, Duration.ofDays(99));
         String trusting = ANN + "&channelBinding=require&sslmode=verify-full&sslrootcert=";
         try {
             Files.copy(other.resolve("node.crt"), certs.resolve("server.crt"));
-            assertThat(verdict(trusting + certs.resolve("ca.crt"))).as("it lacks its key").isEqualTo("ann");
+            assertThat(verdict(trusting + certs.resolve("ca.crt")))
+                    .as("it lacks its key")
+                    .isEqualTo("ann");
             Files.copy(other.resolve("node.key"), certs.resolve("server.key"));
             assertThat(verdict(trusting + other.resolve("ca.crt"))).isEqualTo("ann");
             assertThat(verdict(trusting + certs.resolve("ca.crt"))).contains("SSL error");
             assertThat(verdict("user=quorate" + key(certs, "node"))).isEqualTo("quorate");
-            assertThat(new NodeCertificates(certs).expiry()).isBefore(now.plus(Duration.ofDays(100)));
+            assertThat(new NodeCertificates(certs).expiry())
+                    .isBefore(now.plus(Duration.ofDays(100)));
         } finally {
             Files.deleteIfExists(certs.resolve("server.crt"));
             Files.deleteIfExists(certs.resolve("server.key"));
@@ -189,8 +205,15 @@ final class LoginPathTest {
     void aRenewalKeepsTheNamesAndNoClientGetsThatOfNodes() throws IOException {
         assertThat(cert()).isZero();
         assertThat(CertificateAuthority.hostsIn(certs))
-                .containsExactly("db1.example.com", "192.0.2.7", "2001:db8::1", "localhost", "127.0.0.1", "::1");
-        assertThat(cert("--client=Quorate-Node", "--client-out=" + directory.resolve("no"))).isNotZero();
+                .containsExactly(
+                        "db1.example.com",
+                        "192.0.2.7",
+                        "2001:db8::1",
+                        "localhost",
+                        "127.0.0.1",
+                        "::1");
+        assertThat(cert("--client=Quorate-Node", "--client-out=" + directory.resolve("no")))
+                .isNotZero();
         assertThat(directory.resolve("no")).doesNotExist();
     }
 
@@ -199,7 +222,10 @@ final class LoginPathTest {
         setRules("host all ann 192.0.2.0/24 scram-sha-256");
         assertThat(logIn("127.0.0.1", "", "right").body()).contains("no pg_hba.conf entry");
         String token = logIn(PROXY, header("192.0.2.1"), "right").json().get("token").asText();
-        String request = "GET /api/session HTTP/1.0\r\nHost: localhost\r\nAuthorization: Bearer " + token + "\r\n\r\n";
+        String request =
+                "GET /api/session HTTP/1.0\r\nHost: localhost\r\nAuthorization: Bearer "
+                        + token
+                        + "\r\n\r\n";
         assertThat(send(PROXY, header("192.0.2.2") + request).status()).isEqualTo(200);
         assertThat(send(PROXY, header("198.51.100.1") + request).status()).isEqualTo(401);
         setRules("host all ann all reject");
@@ -214,8 +240,12 @@ final class LoginPathTest {
         files.setProperty("sslcert", directory.resolve("ann/client.crt").toString());
         files.setProperty("sslkey", directory.resolve("ann/client.key").toString());
         for (String user : List.of("ann", "quorate")) {
-            Socket socket = new ClientTlsFactory(files).createSocket(InetAddress.getLoopbackAddress(), http.address().getPort());
-            assertThat(exchange(socket, loginRequest(user, "")).status()).isEqualTo(user.equals("ann") ? 200 : 401);
+            Socket socket =
+                    new ClientTlsFactory(files)
+                            .createSocket(
+                                    InetAddress.getLoopbackAddress(), http.address().getPort());
+            assertThat(exchange(socket, loginRequest(user, "")).status())
+                    .isEqualTo(user.equals("ann") ? 200 : 401);
         }
     }
 
@@ -224,7 +254,8 @@ final class LoginPathTest {
         assertThat(logIn("127.0.0.1", header("192.0.2.1"), "right").status()).isEqualTo(400);
         assertThat(logIn(PROXY, "", "right").body()).contains("PROXY header");
         assertThat(verdict(ANN + "&localSocketAddress=" + PROXY)).contains("PROXY header");
-        assertThat(verdict("user=quorate&localSocketAddress=" + PROXY + key(certs, "node"))).isEqualTo("quorate");
+        assertThat(verdict("user=quorate&localSocketAddress=" + PROXY + key(certs, "node")))
+                .isEqualTo("quorate");
         assertThat(send(PROXY, "GET /health/live HTTP/1.0\r\n\r\n").status()).isEqualTo(200);
         try (Socket socket = socketFrom(PROXY)) {
             socket.getOutputStream().write(header("nowhere").getBytes(UTF_8));
@@ -254,7 +285,8 @@ final class LoginPathTest {
     }
 
     private static Connection connect(String options) throws SQLException {
-        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + node.port() + "/quorate?" + options);
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:" + node.port() + "/quorate?" + options);
     }
 
     /// Returns the session's user, or the error.
@@ -268,11 +300,16 @@ final class LoginPathTest {
 
     private static String key(Path folder, String name) {
         return "&sslmode=require&sslfactory=%s&sslcert=%s&sslkey=%s"
-                .formatted(ClientTlsFactory.class.getName(), folder.resolve(name + ".crt"), folder.resolve(name + ".key"));
+                .formatted(
+                        ClientTlsFactory.class.getName(),
+                        folder.resolve(name + ".crt"),
+                        folder.resolve(name + ".key"));
     }
 
     private static int cert(String... arguments) {
-        List<String> all = new ArrayList<>(List.of("cert", "--ca=" + directory.resolve("ca"), "--out=" + certs));
+        List<String> all =
+                new ArrayList<>(
+                        List.of("cert", "--ca=" + directory.resolve("ca"), "--out=" + certs));
         all.addAll(List.of(arguments));
         return command(all.toArray(String[]::new));
     }
@@ -288,7 +325,9 @@ final class LoginPathTest {
     private static String loginRequest(String user, String password) {
         String body = "{\"user\": \"" + user + "\", \"password\": \"" + password + "\"}";
         return "POST /api/login HTTP/1.0\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: "
-                + body.length() + "\r\n\r\n" + body;
+                + body.length()
+                + "\r\n\r\n"
+                + body;
     }
 
     private static Reply logIn(String source, String header, String password) throws IOException {
@@ -300,13 +339,18 @@ final class LoginPathTest {
     }
 
     private static Socket socketFrom(String source) throws IOException {
-        return new Socket(InetAddress.getLoopbackAddress(), http.address().getPort(), InetAddress.ofLiteral(source), 0);
+        return new Socket(
+                InetAddress.getLoopbackAddress(),
+                http.address().getPort(),
+                InetAddress.ofLiteral(source),
+                0);
     }
 
     private static Reply exchange(Socket socket, String request) throws IOException {
         try (socket) {
             socket.getOutputStream().write(request.getBytes(UTF_8));
-            String[] reply = new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
+            String[] reply =
+                    new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
             return new Reply(Integer.parseInt(reply[0].substring(9, 12)), reply[0], reply[1]);
         }
     }

@@ -99,7 +99,11 @@ final class RestoreConsoleTest {
                             Map.of(),
                             Map.of(),
                             "",
-                            ClientOrigin.plaintext(new InetSocketAddress("192.0.2.1", 1)));
+                            new ClientOrigin(
+                                    new InetSocketAddress("192.0.2.1", 1),
+                                    false,
+                                    false,
+                                    new ClientOrigin.Certificate.Absent()));
             assertThat(new ConsoleApi(cluster.node(0)::monitor).apply(remote).status())
                     .isEqualTo(403);
             assertThat(cluster.post("/api/cancel-job", "{\"id\": " + job.get("id") + "}").json())

@@ -82,7 +82,11 @@ import org.slf4j.event.Level;
 /// The SQL engine of a node. It assembles, starts and stops its parts, and hands each call to the
 /// part that answers it.
 public final class QuorateSql
-        implements SqlEngine, LoginLog.Source, LoginPath.Source, TransactionTrace.Source, AutoCloseable {
+        implements SqlEngine,
+                LoginLog.Source,
+                LoginPath.Source,
+                TransactionTrace.Source,
+                AutoCloseable {
     /// The database that a cluster begins with.
     public static final String DATABASE = DatabaseDescriptor.FIRST_NAME;
 

@@ -56,7 +56,12 @@ public final class HttpListener implements AutoCloseable {
             @Nullable Supplier<SSLContext> tls,
             Function<Request, Response> handler)
             throws IOException {
-        this(address, tls, ProxyProtocol.NONE, handler, DescriptorBudget.ofThisProcess(1).listenerSockets());
+        this(
+                address,
+                tls,
+                ProxyProtocol.NONE,
+                handler,
+                DescriptorBudget.ofThisProcess(1).listenerSockets());
     }
 
     /// @param connectionsMax beyond this, the oldest is closed

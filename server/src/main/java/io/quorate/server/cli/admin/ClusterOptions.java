@@ -40,7 +40,9 @@ public final class ClusterOptions {
                         ? ""
                         : "sslcert=%s&sslkey=%s"
                                 .formatted(
-                                        encoded(certificates.resolve(NodeCertificates.CERTIFICATE_FILE)),
+                                        encoded(
+                                                certificates.resolve(
+                                                        NodeCertificates.CERTIFICATE_FILE)),
                                         encoded(certificates.resolve(NodeCertificates.KEY_FILE))));
     }
 

@@ -89,7 +89,8 @@ public final class DrainCommand implements Callable<Integer> {
     @Option(
             names = "--certs",
             paramLabel = "DIR",
-            description = "the node's certificates; on its machine, their key replaces the password (default: QUORATE_CERTS)")
+            description =
+                    "the node's certificates; on its machine, their key replaces the password (default: QUORATE_CERTS)")
     private String certificates = System.getenv().getOrDefault("QUORATE_CERTS", "");
 
     private int node;

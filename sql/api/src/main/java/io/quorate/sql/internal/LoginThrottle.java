@@ -98,8 +98,7 @@ public final class LoginThrottle {
             long spacingNanos = FIRST_DELAY_NANOS << (failures - FREE_FAILURES);
             long waitNanos = Math.max(0, lastTurnNanos + spacingNanos - now);
             if (waitNanos > WAIT_NANOS_MAX) {
-                throw new QuorateException(
-                                ErrorCode.TOO_MANY_CONNECTIONS, TOO_MANY)
+                throw new QuorateException(ErrorCode.TOO_MANY_CONNECTIONS, TOO_MANY)
                         .withHint("Try again in a few seconds.");
             }
             lastTurnNanos = now + waitNanos;

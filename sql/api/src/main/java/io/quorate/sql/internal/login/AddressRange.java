@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 public record AddressRange(InetAddress address, InetAddress mask) {
     /// Other forms of IPv4 addresses, such as `010.1`, have no agreed meaning.
     private static final Pattern LITERAL =
-            Pattern.compile("(0|[1-9]\\d{0,2})(\\.(0|[1-9]\\d{0,2})){3}|[\\p{XDigit}.]*:[\\p{XDigit}:.]*");
+            Pattern.compile(
+                    "(0|[1-9]\\d{0,2})(\\.(0|[1-9]\\d{0,2})){3}|[\\p{XDigit}.]*:[\\p{XDigit}:.]*");
 
     private static final Pattern ZERO_GROUPS = Pattern.compile("(^|:)0(:0)+(:|$)");
 

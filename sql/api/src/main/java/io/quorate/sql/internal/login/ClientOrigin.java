@@ -28,9 +28,4 @@ public record ClientOrigin(
         /// The client holds a node's key, and runs on this node's machine.
         record OfNode() implements Certificate {}
     }
-
-    /// Returns the origin of a direct connection without TLS.
-    public static ClientOrigin plaintext(InetSocketAddress address) {
-        return new ClientOrigin(address, false, false, new Certificate.Absent());
-    }
 }

@@ -5,7 +5,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.internal.login.HostRule.CertificateCheck;
 import io.quorate.sql.internal.login.HostRule.Method;
 import io.quorate.sql.internal.login.HostRule.Token;
-import io.quorate.sql.internal.login.HostRule.Type;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -137,12 +136,12 @@ public record HostRules(String text, List<HostRule> rules) {
     }
 
     private static HostRule ruleOf(int number, Deque<List<Token>> fields) {
-        Type type = constantOf(Type.values(), fields, "connection type");
+        HostRule.Type type = constantOf(HostRule.Type.values(), fields, "connection type");
         List<Token> databases = names(fields, "database specification");
         List<Token> users = names(fields, "role specification");
         AddressRange range = rangeOf(fields);
         Method method = constantOf(Method.values(), fields, "authentication method");
-        if (method == Method.CERT && type != Type.HOSTSSL) {
+        if (method == Method.CERT && type != HostRule.Type.HOSTSSL) {
             throw new IllegalArgumentException(
                     "cert authentication is only supported on hostssl connections");
         }
@@ -178,7 +177,7 @@ public record HostRules(String text, List<HostRule> rules) {
                         AddressRange.literal(single(fields, "netmask specification").text()));
     }
 
-    private static CertificateCheck checkOf(String option, Type type, Method method) {
+    private static CertificateCheck checkOf(String option, HostRule.Type type, Method method) {
         CertificateCheck check =
                 switch (option) {
                     case "clientcert=verify-ca" -> CertificateCheck.VERIFY_CA;
@@ -188,7 +187,7 @@ public record HostRules(String text, List<HostRule> rules) {
                                     "option \"%s\" is not clientcert=verify-ca or clientcert=verify-full"
                                             .formatted(option));
                 };
-        if (type != Type.HOSTSSL) {
+        if (type != HostRule.Type.HOSTSSL) {
             throw new IllegalArgumentException(
                     "clientcert can only be configured for \"hostssl\" rows");
         }

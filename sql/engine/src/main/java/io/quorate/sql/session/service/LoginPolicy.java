@@ -46,7 +46,8 @@ public final class LoginPolicy {
         }
         if (attempt.origin().lacksProxyHeader()) {
             throw refused("a connection from a listed proxy must begin with a PROXY header")
-                    .withHint("Let the proxy send it, or take its address out of --proxy-addresses.");
+                    .withHint(
+                            "Let the proxy send it, or take its address out of --proxy-addresses.");
         }
         Catalog catalog = schemas.catalog();
         HostRules rules = rulesOf(catalog);
@@ -131,7 +132,8 @@ public final class LoginPolicy {
             case Certificate.Absent _, Certificate.OfNode _ ->
                     throw refused("connection requires a valid client certificate");
             case Certificate.Unverifiable _ ->
-                    throw refused("client certificates can only be checked if a root certificate store is available")
+                    throw refused(
+                                    "client certificates can only be checked if a root certificate store is available")
                             .withHint("Put client-ca.crt into the node's --certs directory.");
         };
     }

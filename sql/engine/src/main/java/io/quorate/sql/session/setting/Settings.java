@@ -189,7 +189,8 @@ public final class Settings {
     }
 
     private boolean mayRead(String key) {
-        return !(key.equals(DATA_DIRECTORY) || key.equals(HostRules.SETTING)) || readsAll.getAsBoolean();
+        return !(key.equals(DATA_DIRECTORY) || key.equals(HostRules.SETTING))
+                || readsAll.getAsBoolean();
     }
 
     /// Whether statements must not use users' views, as `pg_dump` asks.

@@ -44,7 +44,9 @@ public final class ConnectionFamily {
                             .set("type", HostRules.keyword(rule.type()))
                             .set("database", names(rule.databases()))
                             .set("user_name", names(rule.users()))
-                            .set("address", range == null ? "all" : AddressRange.text(range.address()))
+                            .set(
+                                    "address",
+                                    range == null ? "all" : AddressRange.text(range.address()))
                             .set("netmask", range == null ? null : AddressRange.text(range.mask()))
                             .set("auth_method", HostRules.keyword(rule.method()));
             if (rule.certificateCheck() != HostRule.CertificateCheck.NONE) {

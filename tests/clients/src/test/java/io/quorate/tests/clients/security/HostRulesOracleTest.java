@@ -53,8 +53,10 @@ final class HostRulesOracleTest {
     private static final String PROXY_ADDRESS = "127.0.0.99";
     private static final Pattern FATAL = Pattern.compile("FATAL: +(.*)");
 
-    private static final List<String> SOURCES = List.of("127.0.0.1", "127.0.0.2", "127.0.0.5", "127.0.3.2");
-    private static final List<String> USERS = List.of("ann", "bob", "all", "root", "bare", "late", "mute", "ghost");
+    private static final List<String> SOURCES =
+            List.of("127.0.0.1", "127.0.0.2", "127.0.0.5", "127.0.3.2");
+    private static final List<String> USERS =
+            List.of("ann", "bob", "all", "root", "bare", "late", "mute", "ghost");
     private static final List<String> SCHEMA =
             List.of(
                     "CREATE ROLE staff",
@@ -74,8 +76,9 @@ final class HostRulesOracleTest {
     private final Map<String, Integer> verdicts = new TreeMap<>();
     private final List<String> differences = new ArrayList<>();
 
+    private final Path psql = PostgresServer.program("psql");
+
     @TempDir private Path directory;
-    private Path psql;
 
     private enum Route {
         POSTGRESQL,
@@ -108,7 +111,6 @@ final class HostRulesOracleTest {
 
     @Test
     void everyLoginGetsTheVerdictOfPostgresql() throws Exception {
-        psql = PostgresServer.program("psql");
         makeCertificates();
         try (PostgresServer postgres = PostgresServer.start();
                 LocalCluster cluster =
@@ -124,7 +126,9 @@ final class HostRulesOracleTest {
             turnOnTls(data);
             cluster.nodes().forEach(node -> node.trustProxies(List.of(PROXY_ADDRESS)));
             ClientTls tls =
-                    new ClientTls(new NodeCertificates(directory.resolve("node")), ClientTls.Plaintext.ANY);
+                    new ClientTls(
+                            new NodeCertificates(directory.resolve("node")),
+                            ClientTls.Plaintext.ANY);
             List<Integer> nodes = cluster.listen("127.0.0.1", 0, true, tls);
             Ports ports = new Ports(postgres.listen(), nodes.getLast(), freePort());
             ProcessHandle proxy = startProxy(ports);
@@ -174,10 +178,44 @@ final class HostRulesOracleTest {
                             "scram-sha-256 clientcert=verify-full");
             List<String> fields =
                     List.of(
-                            method.contains("cert") ? "hostssl" : pick("host", "host", "hostssl", "hostnossl"),
-                            list("all", "all", "all", "ann", "\"staff\"", "sameuser", "samerole", "replication", "\"replication\"", "\"all\""),
-                            list("all", "all", "all", "ann", "\"all\"", "+staff", "+\"night shift\"", "\"+staff\"", "+root", "+absent", "\"a\"\"#,b\""),
-                            pick("all", "all", "0.0.0.0/0", "127.0.0.0/8", "127.0.0.1/32", "127.0.0.3/30", "127.0.0.0/23", "127.0.0.2 255.255.0.255", "::/0", "fe80:0:0:1::/65", PROXY_ADDRESS + "/32"),
+                            method.contains("cert")
+                                    ? "hostssl"
+                                    : pick("host", "host", "hostssl", "hostnossl"),
+                            list(
+                                    "all",
+                                    "all",
+                                    "all",
+                                    "ann",
+                                    "\"staff\"",
+                                    "sameuser",
+                                    "samerole",
+                                    "replication",
+                                    "\"replication\"",
+                                    "\"all\""),
+                            list(
+                                    "all",
+                                    "all",
+                                    "all",
+                                    "ann",
+                                    "\"all\"",
+                                    "+staff",
+                                    "+\"night shift\"",
+                                    "\"+staff\"",
+                                    "+root",
+                                    "+absent",
+                                    "\"a\"\"#,b\""),
+                            pick(
+                                    "all",
+                                    "all",
+                                    "0.0.0.0/0",
+                                    "127.0.0.0/8",
+                                    "127.0.0.1/32",
+                                    "127.0.0.3/30",
+                                    "127.0.0.0/23",
+                                    "127.0.0.2 255.255.0.255",
+                                    "::/0",
+                                    "fe80:0:0:1::/65",
+                                    PROXY_ADDRESS + "/32"),
                             method);
             rules.append(String.join(pick(" ", "\t", " \\\n "), fields))
                     .append(pick("\n", "\r\n", "\n\n", "# a remark\n"));
@@ -186,7 +224,8 @@ final class HostRulesOracleTest {
     }
 
     private Attempt attempt() {
-        String user = random.nextBoolean() ? pick("ann", "bob") : USERS.get(random.nextInt(USERS.size()));
+        String user =
+                random.nextBoolean() ? pick("ann", "bob") : USERS.get(random.nextInt(USERS.size()));
         return new Attempt(
                 user,
                 pick("ann", "ann", "staff", "staff", "replication", "absent"),
@@ -223,8 +262,10 @@ final class HostRulesOracleTest {
         String ofPsql = withPsql(attempt, Route.POSTGRESQL, ports);
         String ofJdbc = withJdbc(attempt, Route.POSTGRESQL, ports);
         verdicts.merge(ofPsql.split(" \"", 2)[0], 1, Integer::sum);
-        for (Route route : List.of(Route.DIRECT, random.nextBoolean() ? Route.PROXY_V1 : Route.PROXY_V2)) {
-            List<String> actual = List.of(withPsql(attempt, route, ports), withJdbc(attempt, route, ports));
+        for (Route route :
+                List.of(Route.DIRECT, random.nextBoolean() ? Route.PROXY_V1 : Route.PROXY_V2)) {
+            List<String> actual =
+                    List.of(withPsql(attempt, route, ports), withJdbc(attempt, route, ports));
             if (!actual.equals(List.of(ofPsql, ofJdbc))) {
                 differences.add(
                         "%s by %s gets %s, not [%s, %s], under%n%s"
@@ -281,7 +322,9 @@ final class HostRulesOracleTest {
             return ACCEPTED;
         } catch (SQLException failure) {
             ServerErrorMessage error =
-                    failure instanceof PSQLException refusal ? refusal.getServerErrorMessage() : null;
+                    failure instanceof PSQLException refusal
+                            ? refusal.getServerErrorMessage()
+                            : null;
             return error == null ? BROKEN_OFF : error.getSQLState() + " " + error.getMessage();
         }
     }
@@ -292,7 +335,8 @@ final class HostRulesOracleTest {
         CertificateAuthority.create(directory.resolve("ca"), now)
                 .issue(directory.resolve("node"), List.of("127.0.0.1"), now, day);
         Instant earlier = now.minus(Duration.ofDays(2));
-        CertificateAuthority clients = CertificateAuthority.create(directory.resolve("clients"), earlier);
+        CertificateAuthority clients =
+                CertificateAuthority.create(directory.resolve("clients"), earlier);
         clients.trustForClientsIn(directory.resolve("node"));
         for (String user : USERS) {
             clients.issueForClient(directory.resolve(user), user, now, day);
@@ -305,7 +349,10 @@ final class HostRulesOracleTest {
     private void turnOnTls(Path data) throws IOException {
         for (String name : List.of("node.crt", "node.key", "client-ca.crt")) {
             Path copy = data.resolve(name);
-            Files.copy(directory.resolve("node").resolve(name), copy, StandardCopyOption.COPY_ATTRIBUTES);
+            Files.copy(
+                    directory.resolve("node").resolve(name),
+                    copy,
+                    StandardCopyOption.COPY_ATTRIBUTES);
             Files.setOwner(copy, Files.getOwner(data));
         }
         Files.writeString(
@@ -316,7 +363,7 @@ final class HostRulesOracleTest {
 
     /// psql cannot choose its own address, so it connects through a plain relay that has it.
     private static String relayOf(Route route, int source) {
-        return "127.0.%d.%d".formatted(10 + route.ordinal(), 1 + source);
+        return "127.0.%d.%d".formatted(10 + List.of(Route.values()).indexOf(route), 1 + source);
     }
 
     private ProcessHandle startProxy(Ports ports) throws IOException, InterruptedException {
@@ -349,7 +396,13 @@ final class HostRulesOracleTest {
         Path log = directory.resolve("haproxy.log");
         // As a daemon, it returns once it listens.
         int status =
-                new ProcessBuilder(Prerequisite.HAPROXY.require().toString(), "-D", "-f", file.toString(), "-p", pid.toString())
+                new ProcessBuilder(
+                                Prerequisite.HAPROXY.require().toString(),
+                                "-D",
+                                "-f",
+                                file.toString(),
+                                "-p",
+                                pid.toString())
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start()
@@ -365,7 +418,8 @@ final class HostRulesOracleTest {
     }
 
     private static Connection admin(int port, String database) throws SQLException {
-        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:%d/%s?user=quorate".formatted(port, database));
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:%d/%s?user=quorate".formatted(port, database));
     }
 
     private static List<String> rows(Connection connection, String sql) throws SQLException {
