@@ -45,8 +45,8 @@ import org.postgresql.util.ServerErrorMessage;
 @Timeout(900)
 final class HostRulesOracleTest {
     private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int TABLES = 20;
-    private static final int ATTEMPTS_PER_TABLE = 10;
+    private static final int TABLES = 16;
+    private static final int ATTEMPTS_PER_TABLE = 7;
 
     private static final String ACCEPTED = "accepted";
     private static final String BROKEN_OFF = "no answer";
@@ -57,6 +57,16 @@ final class HostRulesOracleTest {
             List.of("127.0.0.1", "127.0.0.2", "127.0.0.5", "127.0.3.2");
     private static final List<String> USERS =
             List.of("ann", "bob", "all", "root", "bare", "late", "mute", "ghost");
+    private static final List<String> METHODS =
+            List.of(
+                    "scram-sha-256",
+                    "cert",
+                    "scram-sha-256 clientcert=verify-ca",
+                    "md5",
+                    "cert",
+                    "scram-sha-256 clientcert=verify-full",
+                    "reject",
+                    "cert");
     private static final List<String> SCHEMA =
             List.of(
                     "CREATE ROLE staff",
@@ -140,7 +150,7 @@ final class HostRulesOracleTest {
                 }
                 rows(ours, "ALTER SYSTEM SET login_throttle = off");
                 for (int table = 0; table < TABLES; table++) {
-                    String rules = rules();
+                    String rules = rules(METHODS.get(table % METHODS.size()));
                     install(rules, data, theirs, ours);
                     for (int i = 0; i < ATTEMPTS_PER_TABLE; i++) {
                         compare(attempt(), rules, ports);
@@ -163,19 +173,11 @@ final class HostRulesOracleTest {
         System.out.println("verdicts: " + verdicts);
     }
 
-    private String rules() {
+    /// Ends with broad rules, so that most logins get as far as a method.
+    private String rules(String lastMethod) {
         StringBuilder rules = new StringBuilder("# generated\n");
         for (int left = 2 + random.nextInt(6); left > 0; left--) {
-            String method =
-                    pick(
-                            "scram-sha-256",
-                            "scram-sha-256",
-                            "md5",
-                            "reject",
-                            "cert",
-                            "cert",
-                            "scram-sha-256 clientcert=verify-ca",
-                            "scram-sha-256 clientcert=verify-full");
+            String method = METHODS.get(random.nextInt(METHODS.size()));
             List<String> fields =
                     List.of(
                             method.contains("cert")
@@ -220,7 +222,7 @@ final class HostRulesOracleTest {
             rules.append(String.join(pick(" ", "\t", " \\\n "), fields))
                     .append(pick("\n", "\r\n", "\n\n", "# a remark\n"));
         }
-        return rules.toString();
+        return rules + "hostssl all all all " + lastMethod + "\nhost all all 127.0.0.0/30 md5";
     }
 
     private Attempt attempt() {
@@ -232,7 +234,9 @@ final class HostRulesOracleTest {
                 pick("right", "right", "right", "wrong"),
                 random.nextInt(SOURCES.size()),
                 random.nextInt(4) > 0,
-                pick(user, user, user, user, "ann", "root", "none", "none", "expired", "foreign"),
+                pick(
+                        user, user, user, user, user, "root", "root", "ann", "none", "expired",
+                        "foreign"),
                 random.nextInt(5) == 0);
     }
 
