@@ -15,7 +15,6 @@ import io.quorate.raftstore.internal.health.HealthFacts;
 import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.server.monitor.NodeLoad.Second;
 import io.quorate.sql.QuorateSql;
-import io.quorate.sql.internal.LoginThrottle;
 import io.quorate.sql.internal.NodeHistory;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.internal.ClusterClock;
@@ -47,7 +46,6 @@ public final class NodeMonitor implements AutoCloseable {
     private final CommitProbe probe;
     private final HealthGauges gauges;
     private final NodeHistory history;
-    private final LoginThrottle logins;
     private volatile @Nullable CertificateWatch certificate;
 
     private interface CommitCheck {
@@ -81,16 +79,10 @@ public final class NodeMonitor implements AutoCloseable {
         gauges = new HealthGauges(env, nodes, () -> new HealthJudgement(survey().facts(false)));
         this.history = history;
         env.network().serve(NodeLoad.SERVICE, (_, count) -> ownLoad(count));
-        logins = new LoginThrottle(env);
     }
 
     public QuorateSql sql() {
         return sql;
-    }
-
-    /// For the logins of the console.
-    public LoginThrottle logins() {
-        return logins;
     }
 
     /// Begins to report on the node's certificate.

@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.server.net.http.Response;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +26,7 @@ final class HttpPortTest {
                                 LOOPBACK,
                                 new int[] {taken.getLocalPort(), 0},
                                 null,
+                                ProxyProtocol.NONE,
                                 _ -> Response.text(200, ""),
                                 1)) {
             assertThat(port.address().getPort()).isNotEqualTo(taken.getLocalPort());
