@@ -123,6 +123,7 @@ final class SourceChecks {
                             SELECT format('subscription %I', subname) FROM pg_subscription JOIN pg_database d ON d.oid = subdbid
                                 WHERE datname = current_database() UNION ALL
                             SELECT format('prepared transaction %L', gid) FROM pg_prepared_xacts WHERE database = current_database() UNION ALL
+                            SELECT 'the jobs of pg_cron' FROM pg_extension WHERE extname = 'pg_cron' UNION ALL
                             SELECT format('tablespace %I', spcname) FROM pg_tablespace WHERE oid IN (SELECT reltablespace FROM relation)
                             """));
 

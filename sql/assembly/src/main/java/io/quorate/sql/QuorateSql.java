@@ -57,6 +57,7 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.session.Delegates;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.session.audit.LoginAudit;
+import io.quorate.sql.session.cron.CronScheduler;
 import io.quorate.sql.session.service.CatalogUpgrade;
 import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
@@ -100,6 +101,7 @@ public final class QuorateSql
     private final BackgroundSessions background;
     private final Backups backups;
     private final ClientAdmission admission;
+    private final CronScheduler cron;
     private final Components components = new Components();
     private final PlacementCache placements = new PlacementCache();
     private volatile Publisher.Connector publishers =
@@ -224,6 +226,13 @@ public final class QuorateSql
         admission =
                 new ClientAdmission(
                         schemas, logins, backups, everywhere, registry, slots, sessions);
+        cron =
+                new CronScheduler(
+                        schemas,
+                        ClusterClock.of(meta),
+                        jobs(),
+                        services.coordination().locks()::isHost,
+                        new CronSessions(admission, sessions));
         components.onStop(services.planning().plans().budget()::close);
         components.onStop(memory.vectorCache()::close);
         components.onStop(services.coordination().notifications()::stop);
@@ -415,6 +424,7 @@ public final class QuorateSql
         jobs().schedule(new ComputedDataUpgrade(schemas, upgrading));
         jobs().schedule(new JobResumer(schemas, background::resumeIndexJobs));
         jobs().schedule(new VectorIndexJobs(schemas, locks::isHost));
+        jobs().schedule(cron);
     }
 
     /// Records this node's history until the result is closed. For Quorate's own modules: its type is internal, so any release may change it.

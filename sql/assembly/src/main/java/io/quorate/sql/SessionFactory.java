@@ -66,6 +66,15 @@ record SessionFactory(
         return new SqlSession(services, utilities, forwarding, login, settings, () -> {});
     }
 
+    /// As [#openUnlisted], for the first superuser and without the defaults of role and database.
+    SqlSession openInternal(long database, Map<String, String> settings, Client client) {
+        upgradeCatalog();
+        RoleDescriptor superuser =
+                RoleDirectory.superuser(services.schemas().catalog().schema(database));
+        SessionLogin login = login(superuser, database, client);
+        return new SqlSession(services, utilities, forwarding, login, false, settings, () -> {});
+    }
+
     void upgradeCatalog() {
         upgrade.runOnce(
                 services.schemas(),

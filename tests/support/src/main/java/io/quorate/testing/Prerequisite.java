@@ -22,6 +22,7 @@ public enum Prerequisite {
     PGBOUNCER,
     PGTAP,
     PG_ACTIVITY,
+    PG_CRON,
     NODE,
     S3PROXY,
     SEAWEEDFS,

@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.UnixDomainSocketAddress;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +30,8 @@ public final class PostgresServer implements AutoCloseable {
     /// 0 until [#listen].
     private int port;
 
+    private String furtherOptions = "";
+
     private PostgresServer(Path folder, Path programs) {
         this.programs = programs;
         this.folder = folder;
@@ -45,10 +48,39 @@ public final class PostgresServer implements AutoCloseable {
     /// [#connect] needs a role named `quorate`.
     public static PostgresServer start(int major, String superuser)
             throws IOException, InterruptedException {
+        PostgresServer server = create(major, superuser);
+        server.control("start");
+        return server;
+    }
+
+    /// Starts a server that can install pg_cron in the database `postgres`. It needs Debian's
+    /// PostgreSQL, which can take an extension from outside of its own folders.
+    public static PostgresServer startWithCron() throws IOException, InterruptedException {
+        Path library = Prerequisite.PG_CRON.require();
+        PostgresServer server = create(REFERENCE, "quorate");
+        Path libraries = server.folder.resolve("usr/lib/postgresql/15/lib");
+        Path preloaded =
+                Files.copy(library, Files.createDirectories(libraries).resolve("pg_cron.so"));
+        String scripts = "../../../../share/postgresql/15/extension";
+        Path copies = Files.createDirectories(libraries.resolve(scripts).normalize());
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(library.resolveSibling(scripts), "pg_cron*")) {
+            for (Path file : files) {
+                Files.copy(file, copies.resolve(file.getFileName()));
+            }
+        }
+        server.furtherOptions =
+                " -c extension_destdir=%1$s -c shared_preload_libraries=%2$s -c cron.host=%1$s"
+                        .formatted(server.folder, preloaded);
+        server.control("start");
+        return server;
+    }
+
+    private static PostgresServer create(int major, String superuser)
+            throws IOException, InterruptedException {
         Path programs = Prerequisite.postgres(major).require();
         PostgresServer server = inFolder(Files.createTempDirectory("quorate-postgres"), programs);
         runAsOwner("cp", "-Rp", template(programs, major, superuser).data(), server.data());
-        server.control("start");
         return server;
     }
 
@@ -112,7 +144,8 @@ public final class PostgresServer implements AutoCloseable {
                         + " -c fsync=off -c timezone=UTC -c jit=off -c wal_level=logical -c statement_timeout="
                         + TIMEOUT
                         + " -c unix_socket_directories="
-                        + folder;
+                        + folder
+                        + furtherOptions;
         run(
                 "pg_ctl",
                 "-D",

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// With `-Dquorate.record=a,b`, runs the session scripts `a.txt` and `b.txt` on PostgreSQL and writes its
 /// answer under each statement that has no `----` yet. Existing answers stay. A script that begins with
-/// `# PostgreSQL 18` or `# Database: POSTGRES_VERSION 18` runs on that version.
+/// `# PostgreSQL 18` or `# Database: POSTGRES_VERSION 18` runs on that version, and one that begins with `# pg_cron`
+/// has that extension available.
 @EnabledIfSystemProperty(named = "quorate.record", matches = ".+")
 @DefaultTier
 class ScriptRecordingTest {
@@ -25,7 +26,7 @@ class ScriptRecordingTest {
         for (String name : System.getProperty("quorate.record").split(",")) {
             Path script = SessionScript.folder().resolve(name + ".txt");
             assertThat(script).exists();
-            try (PostgresServer server = PostgresServer.start(majorOf(script));
+            try (PostgresServer server = serverFor(script);
                     PostgresConnection postgres =
                             connect(server, Files.readAllLines(script).getFirst())) {
                 List<String> blocks = new ArrayList<>();
@@ -37,11 +38,13 @@ class ScriptRecordingTest {
         }
     }
 
-    private static int majorOf(Path script) throws IOException {
+    private static PostgresServer serverFor(Path script) throws IOException, InterruptedException {
         String text = Files.readString(script);
-        return text.startsWith("# PostgreSQL 18") || text.startsWith(AS_18)
-                ? 18
-                : PostgresServer.REFERENCE;
+        if (text.startsWith("# pg_cron")) {
+            return PostgresServer.startWithCron();
+        }
+        boolean isNewer = text.startsWith("# PostgreSQL 18") || text.startsWith(AS_18);
+        return PostgresServer.start(isNewer ? 18 : PostgresServer.REFERENCE);
     }
 
     private static PostgresConnection connect(PostgresServer server, String firstLine)

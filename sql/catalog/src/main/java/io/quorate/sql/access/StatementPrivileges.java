@@ -2,6 +2,7 @@ package io.quorate.sql.access;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -371,6 +372,13 @@ public final class StatementPrivileges {
             }
             case ObjectStatement.CreateExtension create -> {
                 String name = create.name().text();
+                if (schema.database().extension(name) == null
+                        && name.equals(AvailableExtension.PG_CRON.sqlName())
+                        && !principal.isSuperuser()) {
+                    throw Principal.refusal(
+                                    "permission denied to create extension \"" + name + "\"")
+                            .withHint("Must be superuser to create this extension.");
+                }
                 if (schema.database().extension(name) == null
                         && !principal.has(Right.CREATE, database())) {
                     throw Principal.refusal(

@@ -145,6 +145,7 @@ public enum AvailableExtension {
                     "_ltree_extract_risparent",
                     "_ltq_extract_regex",
                     "_ltxtq_extract_exec")),
+    PG_CRON("pg_cron", "1.4-1", "Job scheduler for PostgreSQL", Set.of()),
     PG_TRGM(
             "pg_trgm",
             "1.6",
@@ -289,7 +290,14 @@ public enum AvailableExtension {
 
     /// Whether the members of the extension are not built in, but ordinary objects that a SQL script creates.
     public static boolean hasScript(String name) {
-        return name.equals(LO.sqlName);
+        return name.equals(LO.sqlName) || name.equals(PG_CRON.sqlName);
+    }
+
+    /// Names the tables and sequences among its members whose contents `pg_dump` writes.
+    public List<String> dumpedMembers() {
+        return this == PG_CRON
+                ? List.of("job", "jobid_seq", "job_run_details", "runid_seq")
+                : List.of();
     }
 
     /// Null unless the extension of the wanted type is installed.

@@ -31,6 +31,9 @@ public record RoutineDescriptor(
     public static final String PLPGSQL = "plpgsql";
     public static final String INTERNAL = "internal";
 
+    /// The language of an extension's function whose source names a built-in implementation.
+    public static final String NATIVE = "c";
+
     public RoutineDescriptor {
         parameters = List.copyOf(parameters);
     }

@@ -331,10 +331,20 @@ public final class DdlStatements {
                 yield "ALTER EXTENSION";
             }
             case ObjectStatement.CreateExtension create -> {
-                Extensions.create(create, session, member -> authorized(member, session));
+                Extensions.create(create, session, member -> runInScript(member, session));
                 yield "CREATE EXTENSION";
             }
         };
+    }
+
+    private void runInScript(Statement statement, DdlStatementSession session) {
+        session.inExtensionScript(() -> {
+            if (statement instanceof RoleStatement grant) {
+                alterRoles(grant, session);
+            } else {
+                authorized(statement, session);
+            }
+        });
     }
 
     private String alterRoles(RoleStatement statement, DdlStatementSession session) {

@@ -116,7 +116,7 @@ public final class SqlSession
     }
 
     /// @param hasDefaults whether the settings of the role and the database apply
-    SqlSession(
+    public SqlSession(
             Services services,
             UtilityServices utilities,
             ForwardingNode forwarding,

@@ -3,6 +3,7 @@ package io.quorate.tests.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.LongTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
 import java.io.IOException;
@@ -157,6 +158,42 @@ class DumpTest {
         quorate.run("createdb", "--template=dump_first", "dump_second");
         quorate.run("dropdb", "dump_first");
         expectOriginal(otherNode, "dump_second");
+    }
+
+    @Test
+    @LongTier
+    void cronJobsMoveInBothDirections(@TempDir Path folder)
+            throws IOException, InterruptedException {
+        String file = folder.resolve("cron.sql").toString();
+        String state =
+                """
+                TABLE cron.job; TABLE cron.job_run_details; SELECT last_value FROM cron.jobid_seq;
+                SELECT nspacl FROM pg_namespace WHERE nspname = 'cron'
+                """;
+        try (PostgresServer withCron = PostgresServer.startWithCron()) {
+            Server source = new Server("postgres", withCron.host(), 5432);
+            source.psql(
+                    "postgres",
+                    "-c",
+                    """
+                    CREATE EXTENSION pg_cron; GRANT USAGE ON SCHEMA cron TO PUBLIC;
+                    SELECT cron.schedule('never', '0 0 31 2 *', 'VACUUM');
+                    INSERT INTO cron.job_run_details (jobid, status) VALUES (1, 'failed')
+                    """);
+            String expected = source.psql("postgres", "-c", state);
+            assertThat(expected).contains("VACUUM", "failed");
+            source.run("pg_dump", "--file=" + file, "postgres");
+            quorate.run("createdb", "dump_cron");
+            quorate.psql("dump_cron", "-f", file);
+            assertThat(otherNode.psql("dump_cron", "-c", state)).isEqualTo(expected);
+
+            assertThat(quorate.run("pg_dump", "--file=" + file, "dump_cron")).isEmpty();
+            source.psql("postgres", "-c", "DROP EXTENSION pg_cron");
+            source.psql("postgres", "-f", file);
+            assertThat(source.psql("postgres", "-c", state)).isEqualTo(expected);
+        } finally {
+            quorate.run("dropdb", "--if-exists", "dump_cron");
+        }
     }
 
     /// PostgreSQL does not know the parameter, so only Quorate takes such a dump.

@@ -16,7 +16,9 @@ public record JobSpec(Kind kind, String description, long database, long role) {
         BACKUP,
         RESTORE,
         CONVERSION,
-        SUBSCRIPTION;
+        SUBSCRIPTION,
+        /// Sent from cluster version 6 on, before which `pg_cron` cannot be installed.
+        CRON;
 
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', ' ');

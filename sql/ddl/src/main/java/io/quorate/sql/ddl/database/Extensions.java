@@ -61,6 +61,15 @@ public final class Extensions {
                                 .formatted(name, option.text()));
             }
         }
+        if (available == AvailableExtension.PG_CRON) {
+            // Its members have their own schema, and dropping another must not remove the jobs.
+            if (namespace != null && !namespace.equals(Schema.PG_CATALOG)) {
+                session.notice(
+                        "00000",
+                        "extension \"pg_cron\" is always installed in schema \"pg_catalog\"");
+            }
+            namespace = Schema.PG_CATALOG;
+        }
         Extension extension =
                 available == AvailableExtension.PLPGSQL
                         ? language(namespace)
@@ -81,9 +90,11 @@ public final class Extensions {
             }
         }
         changes.put(
-                AvailableExtension.hasScript(name)
-                        ? ExtensionScript.run(extension, session, runner)
-                        : extension);
+                switch (available) {
+                    case LO -> ExtensionScript.run(extension, session, runner);
+                    case PG_CRON -> CronScript.run(extension, session, runner);
+                    default -> extension;
+                });
         long owner = session.principal().oid();
         if (owner != RoleDescriptor.SUPERUSER) {
             changes.put(new RightsDescriptor(extension.oid(), owner, null));

@@ -81,7 +81,7 @@ final class RoutineBuilder {
         return routine;
     }
 
-    private static RoutineDescriptor.Body body(
+    private RoutineDescriptor.Body body(
             RoutineClauses clauses, RoutineCommand.@Nullable StandardBody standard) {
         String text = clauses.get("as");
         String language = clauses.get("language");
@@ -90,7 +90,8 @@ final class RoutineBuilder {
         }
         if (language != null
                 && !language.equals(RoutineDescriptor.SQL)
-                && !language.equals(RoutineDescriptor.PLPGSQL)) {
+                && !language.equals(RoutineDescriptor.PLPGSQL)
+                && !(language.equals(RoutineDescriptor.NATIVE) && session.isInExtensionScript())) {
             throw language.matches("c|internal|pl.+")
                     ? DdlErrors.unsupported("LANGUAGE " + language, 0)
                     : new QuorateException(

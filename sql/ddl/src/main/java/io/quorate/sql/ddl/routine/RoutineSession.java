@@ -14,6 +14,9 @@ public interface RoutineSession extends DdlSession {
     /// The same for the SET clauses of a routine.
     Map<String, String> changedClauses(Map<String, String> clauses, SessionStatement change);
 
+    /// Whether the statement is part of an extension's script, which may define native functions.
+    boolean isInExtensionScript();
+
     /// Has a routine's language check its body. The routine is in the schema already, so it may call itself.
     void validate(RoutineDescriptor routine);
 }

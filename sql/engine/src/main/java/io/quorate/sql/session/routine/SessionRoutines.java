@@ -22,6 +22,7 @@ import io.quorate.sql.plpgsql.PlPgSql;
 import io.quorate.sql.routine.Language;
 import io.quorate.sql.routine.SqlLanguage;
 import io.quorate.sql.routine.TypedRoutine;
+import io.quorate.sql.session.cron.CronFunctions;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.ValueSize;
@@ -46,12 +47,7 @@ public final class SessionRoutines {
 
     private final Env env;
     private final SessionScope session;
-    private final Map<String, Language> languages =
-            Map.of(
-                    RoutineDescriptor.SQL,
-                    new SqlLanguage(),
-                    RoutineDescriptor.PLPGSQL,
-                    new PlPgSql());
+    private final Map<String, Language> languages;
     private final Map<Integer, List<Known>> known = new HashMap<>();
 
     /// How often a function has read a setting, the clock, the user or a random number.
@@ -73,6 +69,14 @@ public final class SessionRoutines {
     public SessionRoutines(Env env, SessionScope session) {
         this.env = env;
         this.session = session;
+        languages =
+                Map.of(
+                        RoutineDescriptor.SQL,
+                        new SqlLanguage(),
+                        RoutineDescriptor.PLPGSQL,
+                        new PlPgSql(),
+                        RoutineDescriptor.NATIVE,
+                        new CronFunctions(session));
     }
 
     /// Notes that a function's result depends on more than its arguments.

@@ -27,7 +27,7 @@ public final class StandbyGuard {
     }
 
     public boolean isStandby() {
-        return isStandby(schemas.catalog());
+        return isStandby(schemas.catalog(), database);
     }
 
     /// Lets the session write. For the node's own work, such as a subscription or an upgrade.
@@ -37,7 +37,7 @@ public final class StandbyGuard {
 
     public boolean refusesWrites() {
         Catalog catalog = schemas.catalog();
-        return !isExempt && isStandby(catalog) && !isMaintenance(catalog);
+        return !isExempt && isStandby(catalog, database) && !isMaintenance(catalog);
     }
 
     /// Whether the session has turned the database's read-only default off, as it must to repeat a
@@ -52,7 +52,7 @@ public final class StandbyGuard {
                 && Principal.of(catalog.schema(database), loginRole).isSuperuser();
     }
 
-    private boolean isStandby(Catalog catalog) {
+    public static boolean isStandby(Catalog catalog, long database) {
         DatabaseDescriptor found = catalog.database(database);
         String recorded =
                 found == null ? null : found.settings().get(MigrationNames.STANDBY_SETTING);

@@ -95,6 +95,8 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     /// Comes first in the search path while the elements of CREATE SCHEMA run.
     private @Nullable String schemaBeingMade;
 
+    private boolean isInExtensionScript;
+
     /// Null unless the statement has a query with AS OF SYSTEM TIME.
     private @Nullable Supplier<PastQuery> pastQuery;
 
@@ -233,6 +235,21 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         } finally {
             schemaBeingMade = null;
         }
+    }
+
+    @Override
+    public void inExtensionScript(Runnable statement) {
+        isInExtensionScript = true;
+        try {
+            statement.run();
+        } finally {
+            isInExtensionScript = false;
+        }
+    }
+
+    @Override
+    public boolean isInExtensionScript() {
+        return isInExtensionScript;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -29,6 +30,8 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.TypeText;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -119,14 +122,36 @@ public final class ClusterFamily {
     private static void extensions(Schema schema, RowSet rows) {
         for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
             AvailableExtension available = AvailableExtension.of(extension);
+            List<Long> dumped = dumpedMembers(extension, schema);
+            List<String> conditions = Collections.nCopies(dumped.size(), "");
             rows.row()
                     .set("oid", extension.oid())
                     .set("extname", extension.name())
                     .set("extowner", extension.ownerIn(schema))
                     .set("extnamespace", extension.namespace())
-                    .set("extrelocatable", available != AvailableExtension.PLPGSQL)
-                    .set("extversion", available.version());
+                    .set(
+                            "extrelocatable",
+                            available != AvailableExtension.PLPGSQL
+                                    && available != AvailableExtension.PG_CRON)
+                    .set("extversion", available.version())
+                    .set("extconfig", dumped.isEmpty() ? null : SqlArray.of(SqlType.OID, dumped))
+                    .set(
+                            "extcondition",
+                            dumped.isEmpty() ? null : SqlArray.of(SqlType.TEXT, conditions));
         }
+    }
+
+    private static List<Long> dumpedMembers(DatabaseDescriptor.Extension extension, Schema schema) {
+        List<Long> oids = new ArrayList<>();
+        for (String name : AvailableExtension.of(extension).dumpedMembers()) {
+            for (long oid : extension.members()) {
+                CatalogObject member = schema.object(oid);
+                if (member != null && member.name().equals(name)) {
+                    oids.add(oid);
+                }
+            }
+        }
+        return oids;
     }
 
     private static void availableExtensions(Schema schema, RowSet rows) {
@@ -151,7 +176,7 @@ public final class ClusterFamily {
 
     private static void languages(RowSet rows) {
         language(rows, Oids.INTERNAL_LANGUAGE, "internal", false);
-        language(rows, 13, "c", false);
+        language(rows, Oids.C_LANGUAGE, "c", false);
         language(rows, Oids.SQL_LANGUAGE, "sql", true);
         language(rows, Oids.PLPGSQL_LANGUAGE, "plpgsql", true);
     }

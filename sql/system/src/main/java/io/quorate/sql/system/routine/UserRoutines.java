@@ -55,6 +55,7 @@ final class UserRoutines {
                                             case RoutineDescriptor.SQL -> Oids.SQL_LANGUAGE;
                                             case RoutineDescriptor.INTERNAL ->
                                                     Oids.INTERNAL_LANGUAGE;
+                                            case RoutineDescriptor.NATIVE -> Oids.C_LANGUAGE;
                                             default -> Oids.PLPGSQL_LANGUAGE;
                                         });
                 case RoutineDescriptor.Standard standard ->

@@ -25,6 +25,7 @@ public final class Oids {
     public static final long BTREE = 403;
 
     public static final long INTERNAL_LANGUAGE = 12;
+    public static final long C_LANGUAGE = 13;
     public static final long SQL_LANGUAGE = 14;
     public static final long PLPGSQL_LANGUAGE = 13_564;
     public static final long DEFAULT_TABLESPACE = 1663;
