@@ -59,6 +59,7 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.session.Delegates;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.session.audit.LoginAudit;
+import io.quorate.sql.session.cron.CronScheduler;
 import io.quorate.sql.session.service.CatalogUpgrade;
 import io.quorate.sql.session.service.LoginPolicy;
 import io.quorate.sql.session.service.Logins;
@@ -109,6 +110,7 @@ public final class QuorateSql
     private final BackgroundSessions background;
     private final Backups backups;
     private final ClientAdmission admission;
+    private final CronScheduler cron;
     private final Components components = new Components();
     private final PlacementCache placements = new PlacementCache();
     private volatile Publisher.Connector publishers =
@@ -235,6 +237,13 @@ public final class QuorateSql
         admission =
                 new ClientAdmission(
                         schemas, logins, backups, everywhere, registry, slots, sessions);
+        cron =
+                new CronScheduler(
+                        schemas,
+                        ClusterClock.of(meta),
+                        jobs(),
+                        services.coordination().locks()::isHost,
+                        new CronSessions(admission, sessions));
         components.onStop(services.planning().plans().budget()::close);
         components.onStop(memory.vectorCache()::close);
         components.onStop(services.coordination().notifications()::stop);
@@ -437,6 +446,7 @@ public final class QuorateSql
         jobs().schedule(new ComputedDataUpgrade(schemas, upgrading));
         jobs().schedule(new JobResumer(schemas, background::resumeIndexJobs));
         jobs().schedule(new VectorIndexJobs(schemas, locks::isHost));
+        jobs().schedule(cron);
     }
 
     /// Records this node's history until the result is closed. For Quorate's own modules: its type is internal, so any release may change it.
