@@ -40,6 +40,9 @@ final class BackupOptionsTest {
         assertThat(error(CHECK + "s3://bucket" + S3 + "/hunter2|"))
                 .contains("--s3-endpoint is a URL");
         assertThat(error(CHECK + "s3://bucket")).contains("needs --s3-endpoint");
+        assertThat(error(CHECK + "s3://bucket --s3-aws-credentials" + S3)).contains("give either");
+        assertThat(error(CHECK + "DIR --s3-aws-credentials"))
+                .contains("need a location like s3://");
         assertThat(error(CHECK + "gs://hunter2")).contains("a directory or s3://");
         assertThat(error(CHECK + "DIR" + S3)).contains("need a location like s3://");
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -47,8 +47,8 @@ import software.amazon.awssdk.utils.Md5Utils;
 
 /// The objects below an [S3Address], by keys relative to its prefix. Every request is idempotent and is retried.
 ///
-/// The client contacts only the given endpoint: it reads no profile, and asks no metadata service for a region or
-/// for credentials.
+/// The client contacts only the given endpoint: it reads no profile, and asks no metadata service for a region.
+/// Its credentials come from the [S3Identity] alone.
 final class S3Bucket implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 8;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -58,13 +58,13 @@ final class S3Bucket implements AutoCloseable {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(10);
 
     private final S3Address address;
-    private final S3Credentials credentials;
+    private final S3Identity credentials;
     private final int pageKeys;
     private final S3Client client;
     private volatile boolean lacksBatchDelete;
 
     /// @param pageKeys the most keys that one request lists or deletes
-    S3Bucket(S3Address address, S3Credentials credentials, int pageKeys) {
+    S3Bucket(S3Address address, S3Identity credentials, int pageKeys) {
         this.address = address;
         this.credentials = credentials;
         this.pageKeys = pageKeys;
@@ -72,16 +72,17 @@ final class S3Bucket implements AutoCloseable {
     }
 
     /// Uploads carry Content-MD5, since many S3-compatible servers refuse the newer trailing checksums.
-    private static S3Client clientOf(S3Address address, S3Credentials credentials) {
+    private static S3Client clientOf(S3Address address, S3Identity credentials) {
         ProxyConfiguration jvmProxy =
                 ProxyConfiguration.builder()
                         .useEnvironmentVariablesValues(false)
                         .useSystemPropertyValues(false)
                         .build();
+        AwsCredentialsProvider provider = credentials::forClient;
         return S3Client.builder()
                 .endpointOverride(address.endpoint())
                 .region(Region.of(address.region()))
-                .credentialsProvider(StaticCredentialsProvider.create(credentials.forClient()))
+                .credentialsProvider(provider)
                 .defaultsMode(DefaultsMode.LEGACY)
                 .dualstackEnabled(false)
                 .fipsEnabled(false)

@@ -14,7 +14,7 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 
 /// A static access key. Not a record, whose `toString` would show it.
-public final class S3Credentials {
+public final class S3Credentials implements S3Identity {
     private static final String ID = "AWS_ACCESS_KEY_ID";
     private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
     private static final String TOKEN = "AWS_SESSION_TOKEN";
@@ -103,14 +103,15 @@ public final class S3Credentials {
                 .replace('\u00a0', ' ');
     }
 
-    AwsCredentials forClient() {
+    @Override
+    public AwsCredentials forClient() {
         return token.isEmpty()
                 ? AwsBasicCredentials.create(id, secret)
                 : AwsSessionCredentials.create(id, secret, token);
     }
 
-    /// Some servers repeat parts of a refused request in their error.
-    String redact(String message) {
+    @Override
+    public String redact(String message) {
         String redacted = token.isEmpty() ? message : message.replace(token, "***");
         return redacted.replace(secret, "***").replace(id, "***");
     }

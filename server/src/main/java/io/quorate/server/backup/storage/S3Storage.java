@@ -25,12 +25,12 @@ public final class S3Storage implements BackupStorage {
     /// The folders that were seen with a manifest. It saves a request for each at every listing.
     private final Set<String> finished = ConcurrentHashMap.newKeySet();
 
-    public S3Storage(S3Address address, S3Credentials credentials) {
+    public S3Storage(S3Address address, S3Identity credentials) {
         this(address, credentials, PAGE_KEYS);
     }
 
     /// @param pageKeys the most keys that one request lists or deletes
-    public S3Storage(S3Address address, S3Credentials credentials, int pageKeys) {
+    public S3Storage(S3Address address, S3Identity credentials, int pageKeys) {
         this.address = address;
         bucket = new S3Bucket(address, credentials, pageKeys);
     }

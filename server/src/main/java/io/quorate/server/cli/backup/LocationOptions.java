@@ -3,8 +3,10 @@ package io.quorate.server.cli.backup;
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.encryption.BackupKeys;
 import io.quorate.server.backup.storage.DirectoryStorage;
+import io.quorate.server.backup.storage.ProvidedCredentials;
 import io.quorate.server.backup.storage.S3Address;
 import io.quorate.server.backup.storage.S3Credentials;
+import io.quorate.server.backup.storage.S3Identity;
 import io.quorate.server.backup.storage.S3Storage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,9 +46,18 @@ final class LocationOptions {
     private @Nullable Path credentialsFile;
 
     @Option(
+            names = "--s3-aws-credentials",
+            description =
+                    "take credentials from the AWS SDK's providers: variables, web identity, profiles, container or instance")
+    private boolean usesProviders;
+
+    @Option(
             names = "--s3-virtual-host",
             description = "name the bucket in the host name instead of the path")
     private boolean isVirtualHost;
+
+    /// Shared by all locations, so that credentials are fetched only when they expire.
+    private @Nullable ProvidedCredentials provided; // guarded by this
 
     boolean isGiven() {
         return keyFile != null || hasS3Option();
@@ -77,14 +88,30 @@ final class LocationOptions {
                         endpoint,
                         Objects.requireNonNullElse(region, DEFAULT_REGION),
                         !isVirtualHost);
-        S3Credentials credentials =
-                credentialsFile == null
-                        ? S3Credentials.of(System.getenv())
-                        : S3Credentials.read(credentialsFile);
-        return new BackupLocation(new S3Storage(address, credentials), keys);
+        return new BackupLocation(new S3Storage(address, identity()), keys);
+    }
+
+    private synchronized S3Identity identity() throws IOException {
+        if (!usesProviders) {
+            return credentialsFile == null
+                    ? S3Credentials.of(System.getenv())
+                    : S3Credentials.read(credentialsFile);
+        }
+        if (credentialsFile != null) {
+            throw new IllegalArgumentException(
+                    "give either --s3-credentials-file or --s3-aws-credentials");
+        }
+        if (provided == null) {
+            provided = ProvidedCredentials.ofDefaultChain();
+        }
+        return provided;
     }
 
     private boolean hasS3Option() {
-        return endpoint != null || region != null || credentialsFile != null || isVirtualHost;
+        return endpoint != null
+                || region != null
+                || credentialsFile != null
+                || usesProviders
+                || isVirtualHost;
     }
 }
