@@ -22,6 +22,8 @@ public enum ClusterFeature {
     TIMED_READ_LOCKS(6, "a lock of a reader for which schema changes wait"),
     LOCK_RELEASES(6, "a report that a transaction has released row locks"),
     HISTORY_GENERATIONS(6, "a history that is stored in generations"),
+    CLUSTER_DEFAULTS(6, "a default of a session setting for the whole cluster"),
+    STATEMENT_LOG(6, "\"log_statement\" for a role or database, or set to mod or all"),
     NEW_KEYS(6, "a write that says that its key has no value"),
     LOCK_NEWS(
             6,

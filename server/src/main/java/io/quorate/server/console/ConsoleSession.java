@@ -2,10 +2,10 @@ package io.quorate.server.console;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.QuorateSql;
-import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.internal.InternalClient;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ final class ConsoleSession implements AutoCloseable {
 
     private final Session session;
 
-    private record Browser(InetSocketAddress address) implements Client {
+    private record Browser(InetSocketAddress address) implements InternalClient {
         @Override
         public boolean isMonitored() {
             return false;

@@ -43,6 +43,10 @@ final class TrialRun {
                 AND f.setting NOT IN ('C.UTF-8', 'Etc/UTC', 'GMT')
             """;
 
+    /// The names that ALTER ROLE ALL has set, which no dump has. Their values may be secrets.
+    private static final String OF_ALL_ROLES =
+            "SELECT split_part(setting, '=', 1) FROM pg_db_role_setting, unnest(setconfig) setting WHERE setdatabase = 0 AND setrole = 0";
+
     private final Tasks tasks;
     private final Source source;
     private final Consent consent;
@@ -116,6 +120,12 @@ final class TrialRun {
     }
 
     private void compareDefaults(SqlClient from, SqlClient to) throws SQLException {
+        for (String setting : from.column(OF_ALL_ROLES)) {
+            findings.add(
+                    Kind.NOTE,
+                    "a setting of all roles is not moved; set it with ALTER ROLE ALL if you need it",
+                    setting);
+        }
         if (from.isQuorate()) {
             return;
         }

@@ -4,7 +4,6 @@ import io.quorate.region.api.RegionClient;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.activity.ClusterSessions;
-import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.backup.SchemaSessions;
 import io.quorate.sql.catalog.Catalog;
@@ -16,6 +15,7 @@ import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.internal.InternalClient;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.type.datetime.DateTimes;
@@ -109,7 +109,7 @@ record BackgroundSessions(
     private SqlSession openAsSuperuser(
             Catalog catalog, long database, Map<String, String> settings) {
         RoleDescriptor superuser = RoleDirectory.superuser(catalog.schema(database));
-        return sessions.open(superuser, database, settings, Client.LOCAL);
+        return sessions.open(superuser, database, settings, InternalClient.BACKGROUND);
     }
 
     private SqlSession openForUpgrade(RoleDescriptor role, long database, String lockTimeout) {

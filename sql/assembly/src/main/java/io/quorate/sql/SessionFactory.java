@@ -4,6 +4,7 @@ import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.internal.InternalClient;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.session.SubscriberSession;
 import io.quorate.sql.session.forward.ForwardingNode;
@@ -59,10 +60,10 @@ record SessionFactory(
                 services, utilities, forwarding, login, registry.byProcessId());
     }
 
-    /// Opens a session that takes no connection slot, and does not keep its database in use.
+    /// Opens a session for the node's own work. It takes no connection slot, and does not keep its database in use.
     SqlSession openUnlisted(RoleDescriptor role, long database, Map<String, String> settings) {
         upgradeCatalog();
-        SessionLogin login = login(role, database, Client.LOCAL);
+        SessionLogin login = login(role, database, InternalClient.BACKGROUND);
         return new SqlSession(services, utilities, forwarding, login, settings, () -> {});
     }
 
@@ -74,7 +75,7 @@ record SessionFactory(
                                 logins.loginRole(RoleDirectory.SUPERUSER_NAME),
                                 DatabaseDescriptor.FIRST_OID,
                                 Map.of(),
-                                Client.LOCAL));
+                                InternalClient.BACKGROUND));
     }
 
     private SessionLogin login(RoleDescriptor role, long database, Client client) {

@@ -125,6 +125,9 @@ public final class SqlClient implements AutoCloseable {
         execute(
                 (isInLongTransaction ? "" : "BEGIN; ")
                         + "SET LOCAL session_replication_role = replica");
+        if (isQuorate() && exists(DefaultTimeZone.READS_FILES)) {
+            execute("SELECT set_config('TimeZone', (" + DefaultTimeZone.OF_FILES + "), true)");
+        }
         execute(
                 "SELECT set_config('TimeZone', name, true) FROM ("
                         + DefaultTimeZone.OF_DATABASE

@@ -171,7 +171,7 @@ class SystemCatalogTest {
     }
 
     private static List<@Nullable Object[]> rows(SystemView view, Schema of) {
-        Setting setting = new Setting("TimeZone", "UTC", "GMT", "UTC", "", "user");
+        Setting setting = new Setting("TimeZone", "UTC", "GMT", "UTC", "", "user", "session");
         SystemContext context =
                 new SystemContext(
                         of,

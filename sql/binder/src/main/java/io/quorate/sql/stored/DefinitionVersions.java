@@ -1,7 +1,9 @@
 package io.quorate.sql.stored;
 
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.ExprVersions;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Trees;
@@ -14,7 +16,7 @@ import io.quorate.sql.version.RequiredVersion;
 public final class DefinitionVersions {
     private DefinitionVersions() {}
 
-    /// Throws 0A000 if the tree uses a function, an operator or a type of a later cluster version.
+    /// Throws 0A000 if the tree uses a function, an operator, a type or a system view of a later cluster version.
     public static void check(Node tree, Resolution resolution, int clusterVersion) {
         RequiredVersion.check(
                 clusterVersion,
@@ -29,6 +31,10 @@ public final class DefinitionVersions {
         Expr literal = resolution.literals.get(node);
         if (literal != null) {
             ExprVersions.addNode(literal, required);
+        }
+        if (resolution.relations.get(node) instanceof SystemView view
+                && view.name().equals("pg_file_settings")) {
+            required.add(ClusterFeature.CLUSTER_DEFAULTS.since(), "the view " + view.name());
         }
         if (node instanceof TypeName name && !resolution.userTypes.containsKey(name)) {
             SqlType type = Types.byName(name.name().last());

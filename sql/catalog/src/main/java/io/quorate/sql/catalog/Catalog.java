@@ -232,7 +232,7 @@ public final class Catalog {
                 systemViews);
     }
 
-    /// The values that ALTER SYSTEM has set, by lower-case name.
+    /// The cluster's own settings by lower-case name, and its defaults for sessions by the keys of `ClusterDefaults`.
     public Map<String, String> settings() {
         return settings;
     }

@@ -197,15 +197,13 @@ public record SystemView(
     ///
     /// @param startValue what RESET goes back to
     /// @param context who may change it and when, in the words of `pg_settings`
+    /// @param source where the value comes from, likewise
     public record Setting(
             String name,
             String value,
             String defaultValue,
             String startValue,
             String description,
-            String context) {
-        public boolean isDefault() {
-            return value.equals(defaultValue);
-        }
-    }
+            String context,
+            String source) {}
 }

@@ -340,10 +340,9 @@ public final class DdlStatements {
     private String alterRoles(RoleStatement statement, DdlStatementSession session) {
         session.authorize(statement);
         if (statement instanceof RoleStatement.AlterSetting alter) {
+            boolean ofDatabase = alter.role() == null && alter.database() != null;
             UnaryOperator<Map<String, String>> change =
-                    defaults ->
-                            session.changedDefaults(
-                                    defaults, alter.setting(), alter.role() == null);
+                    defaults -> session.changedDefaults(defaults, alter.setting(), ofDatabase);
             if (alter.role() != null) {
                 Roles.alterSettings(alter.role(), alter.database(), change, session);
                 return "ALTER ROLE";
@@ -352,6 +351,8 @@ public final class DdlStatements {
                 databases(session).alterSettings(alter.database().text(), change);
                 return "ALTER DATABASE";
             }
+            Roles.alterSettingsOfAll(change, session);
+            return "ALTER ROLE";
         }
         Schema before = session.changes().known();
         String tag = ddl.run(statement, session);

@@ -6,6 +6,7 @@ import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView.OpenCursor;
@@ -17,6 +18,8 @@ import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.internal.DrainWire;
+import io.quorate.sql.internal.InternalClient;
 import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
@@ -41,8 +44,9 @@ import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Cancels;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.Workspaces;
-import io.quorate.sql.session.setting.ClusterSettings;
+import io.quorate.sql.session.setting.SettingSource;
 import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.setting.StoredSettings;
 import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.state.RowPrefixes;
 import io.quorate.sql.session.state.SessionLogin;
@@ -76,8 +80,10 @@ final class SessionParts implements AutoCloseable {
     private final StatementRunner runner;
     private final SessionBodies bodies;
     private final SessionSlots slots;
+    private final StoredSettings stored;
+    private final boolean hasDefaults;
 
-    /// @param hasDefaults whether the settings of the role and the database apply
+    /// @param hasDefaults whether the defaults of the cluster, the database and the role apply
     /// @param names gives those behind the `reg…` types, for a schema and a search path
     SessionParts(
             Services services,
@@ -104,10 +110,17 @@ final class SessionParts implements AutoCloseable {
                         services.env().disk().machinePath(""));
         Settings settings =
                 new Settings(services.settings().with(readOnly), notices::add, memory.state());
+        this.hasDefaults = hasDefaults;
+        stored =
+                new StoredSettings(
+                        services.schemas()::catalog,
+                        login.role(),
+                        login.database(),
+                        isInternal(login, startSettings));
         settings.readClusterSettingsFrom(name -> {
-            String value =
-                    ClusterSettings.valueOf(name, services.schemas().catalog(), login.database());
-            return value != null ? value : services.settings().ownValue(name);
+            StoredSettings.Value value = stored.ofCluster(name);
+            String own = value == null ? services.settings().ownValue(name) : null;
+            return own == null ? value : new StoredSettings.Value(own, SettingSource.DEFAULT);
         });
         settings.readPostgresVersionFrom(
                 () -> services.schemas().catalog().postgresVersionOf(login.database()));
@@ -132,22 +145,12 @@ final class SessionParts implements AutoCloseable {
                 new SessionScope(login, settings, transactions, services.usage(), positions, names);
         try {
             if (hasDefaults) {
-                transactions
-                        .visibleSchema()
-                        .newestSchema()
-                        .database()
-                        .settings()
-                        .forEach((name, value) -> {
-                            if (!ClusterSettings.contains(name)) {
-                                settings.start(name, value);
-                            }
-                        });
-                login.role().settingsIn(0).forEach(settings::start);
-                login.role().settingsIn(login.database()).forEach(settings::start);
+                stored.start(settings);
                 // A delegate's values were authorized at its gateway.
                 startSettings.forEach(settings::authorize);
             }
-            startSettings.forEach(settings::start);
+            startSettings.forEach(
+                    (name, value) -> settings.start(name, value, SettingSource.CLIENT));
         } catch (RuntimeException refused) {
             release();
             throw refused;
@@ -215,6 +218,22 @@ final class SessionParts implements AutoCloseable {
                         workspaces,
                         cursors,
                         services.env().tasks());
+    }
+
+    /// Whether the session is a node's own, or a superuser's in one of Quorate's commands.
+    private static boolean isInternal(SessionLogin login, Map<String, String> startSettings) {
+        String application = startSettings.getOrDefault("application_name", "");
+        return login.client() instanceof InternalClient
+                || (login.role().has(RoleDescriptor.Attribute.SUPERUSER)
+                        && (application.equals(DrainWire.ADMIN_APPLICATION)
+                                || application.equals(MigrationNames.APPLICATION)));
+    }
+
+    /// Applies what ALTER SYSTEM has changed. The session is between transactions.
+    void followSystemDefaults() {
+        if (hasDefaults) {
+            stored.follow(session.settings());
+        }
     }
 
     private static SessionTransaction newTransactions(

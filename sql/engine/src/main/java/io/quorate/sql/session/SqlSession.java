@@ -16,6 +16,7 @@ import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.internal.InternalClient;
 import io.quorate.sql.internal.LockingSession;
 import io.quorate.sql.internal.call.FunctionCallSession;
 import io.quorate.sql.internal.notice.NoticeSender;
@@ -27,6 +28,7 @@ import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.source.ParsedStatement;
+import io.quorate.sql.session.audit.StatementAudit;
 import io.quorate.sql.session.forward.Forwarder;
 import io.quorate.sql.session.forward.ForwardingNode;
 import io.quorate.sql.session.portal.BoundPortal;
@@ -97,6 +99,10 @@ public final class SqlSession
     private final StatementPlanner planner;
     private final StatementRunner runner;
     private final StatementDispatcher dispatcher;
+    private final StatementAudit audit;
+
+    /// Whether the last request has ended outside a transaction, and no other has begun.
+    private boolean isBetweenTransactions = true;
 
     /// Null unless the client has asked for logical replication.
     private final @Nullable ReplicationCommands replication;
@@ -115,7 +121,7 @@ public final class SqlSession
         this(services, utilities, forwarding, login, true, startSettings, onClose);
     }
 
-    /// @param hasDefaults whether the settings of the role and the database apply
+    /// @param hasDefaults whether the defaults of the cluster, the database and the role apply
     SqlSession(
             Services services,
             UtilityServices utilities,
@@ -150,6 +156,9 @@ public final class SqlSession
                         transactionTimeout,
                         transactions.block()::isInRoutine);
         named = parts.named();
+        audit =
+                new StatementAudit(
+                        session, named, hasDefaults && !(login.client() instanceof InternalClient));
         cursors = parts.cursors();
         startTimeout = activity::startTimeout;
         cachedPlans = parts.statements().cache();
@@ -254,6 +263,7 @@ public final class SqlSession
 
     @Override
     public List<ScriptStatement> parseScript(String sql) {
+        followSystemDefaults();
         memory.forgetUnnamed();
         memory.endStatements();
         activity.receives(sql);
@@ -276,6 +286,10 @@ public final class SqlSession
 
     @Override
     public Prepared prepare(ScriptStatement statement) {
+        return audited(statement.text(), () -> prepareOfScript(statement));
+    }
+
+    private StatementHandle prepareOfScript(ScriptStatement statement) {
         noteStatement(statement.text());
         if (statement instanceof Parsed sent) {
             transactions.block().setInScript(!sent.alone());
@@ -324,6 +338,28 @@ public final class SqlSession
     }
 
     private StatementHandle parse(String sql, int[] parameterTypes) {
+        followSystemDefaults();
+        return audited(sql, () -> findOrParse(sql, parameterTypes));
+    }
+
+    /// Runs a step that precedes a statement's execution, and tells the audit log if it fails.
+    private <T> T audited(String sql, Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (QuorateException refused) {
+            audit.refused(sql);
+            throw refused;
+        }
+    }
+
+    private void followSystemDefaults() {
+        if (isBetweenTransactions) {
+            isBetweenTransactions = false;
+            parts.followSystemDefaults();
+        }
+    }
+
+    private StatementHandle findOrParse(String sql, int[] parameterTypes) {
         memory.endStatements();
         activity.receives(sql);
         noteStatement(sql);
@@ -383,7 +419,8 @@ public final class SqlSession
         if (recorder != null) {
             recorder.prepares(handle.text());
         }
-        return dispatcher.revalidate(handle);
+        followSystemDefaults();
+        return audited(handle.text(), () -> dispatcher.revalidate(handle));
     }
 
     @Override
@@ -399,13 +436,25 @@ public final class SqlSession
     @Override
     public Portal bind(Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary) {
         StatementHandle handle = (StatementHandle) prepared;
-        return monitoredPortal(handle, decode(handle, values, binary));
+        followSystemDefaults();
+        return audited(
+                handle.text(), () -> monitoredPortal(handle, decode(handle, values, binary)));
     }
 
     @Override
     public Portal bind(
             String name, Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary) {
-        StatementHandle current = dispatcher.revalidate((StatementHandle) prepared);
+        StatementHandle handle = (StatementHandle) prepared;
+        followSystemDefaults();
+        return audited(handle.text(), () -> bindNamed(name, handle, values, binary));
+    }
+
+    private Portal bindNamed(
+            String name,
+            StatementHandle handle,
+            List<@Nullable ByteSlice> values,
+            boolean[] binary) {
+        StatementHandle current = dispatcher.revalidate(handle);
         @Nullable Object[] parameters = decode(current, values, binary);
         BoundPortal portal =
                 new BoundPortal(cursors, name, current, monitoredPortal(current, parameters));
@@ -436,12 +485,15 @@ public final class SqlSession
         return handle.values(decoded);
     }
 
-    /// A portal for a statement that the client itself sent, which counts in `pg_stat_statements`.
+    /// A portal for a statement that the client itself sent, which counts in `pg_stat_statements` and the audit log.
     private Portal monitoredPortal(StatementHandle handle, @Nullable Object[] parameters) {
         Portal portal = dispatcher.portal(handle, parameters);
-        return handle.isEmpty() || recorder == null
-                ? portal
-                : new TimedPortal(portal, handle, recorded.currentOrigin(), clock, recorder);
+        return audit.watch(
+                handle.isEmpty() || recorder == null
+                        ? portal
+                        : new TimedPortal(
+                                portal, handle, recorded.currentOrigin(), clock, recorder),
+                handle);
     }
 
     // Requests and their ends.
@@ -562,6 +614,7 @@ public final class SqlSession
     @Override
     public void fail(QuorateException error) {
         try {
+            audit.failed(error);
             if (recorder != null) {
                 Cancellation.ignore(() -> recorder.recordFailure(error));
             }
@@ -593,6 +646,8 @@ public final class SqlSession
             session.usage().publishCreated();
         }
         activity.rests(transactions.block().status());
+        audit.endStatements();
+        isBetweenTransactions = transactionStatus() == TransactionStatus.IDLE;
         // A failed block without savepoints has released everything.
         if (transactionStatus() == TransactionStatus.IN_TRANSACTION
                 || transactions.savepoints().count() > 0) {

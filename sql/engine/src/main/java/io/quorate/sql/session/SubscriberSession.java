@@ -35,6 +35,7 @@ import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.UtilityServices;
+import io.quorate.sql.session.setting.StoredSettings;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SqlType;
@@ -47,13 +48,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The session through which a subscription writes. For one thread, which closes it after an error.
 ///
 /// It logs in as the subscription's owner, a superuser, but no user's code runs with those rights: each table is written as its own
-/// owner, who cannot change the role or leave settings behind. Policies do not apply. Of the settings of the database and the role,
+/// owner, who cannot change the role or leave settings behind. Policies do not apply. Of the stored defaults,
 /// only those apply that expressions depend on.
 public final class SubscriberSession implements AutoCloseable {
     private static final Map<String, String> SETTINGS =
@@ -66,11 +66,6 @@ public final class SubscriberSession implements AutoCloseable {
                     "error",
                     "application_name",
                     "subscription");
-
-    /// The settings that are taken from the database and the role. An application's own have a dot.
-    private static final Pattern INHERITED =
-            Pattern.compile(
-                    "(?i)TimeZone|DateStyle|IntervalStyle|bytea_output|default_text_search_config|.*\\..*");
 
     private final UtilityServices utilities;
     private final SqlSession sql;
@@ -127,10 +122,11 @@ public final class SubscriberSession implements AutoCloseable {
 
     private static Map<String, String> settingsOf(SessionLogin login, SchemaManager schemas) {
         Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        settings.putAll(schemas.catalog().schema(login.database()).database().settings());
-        settings.putAll(login.role().settingsIn(0));
-        settings.putAll(login.role().settingsIn(login.database()));
-        settings.keySet().removeIf(INHERITED.asMatchPredicate().negate());
+        new StoredSettings(schemas::catalog, login.role(), login.database(), true)
+                .levels()
+                .values()
+                .forEach(settings::putAll);
+        settings.keySet().removeIf(name -> !StoredSettings.affectsExpressions(name));
         settings.putAll(SETTINGS);
         return settings;
     }

@@ -25,6 +25,11 @@ public final class SetClauses {
         if (token.is("set") && !(clause == Clause.BEFORE_NAME && isCustomSetting)) {
             clause = Clause.BEFORE_NAME;
             isCustomSetting = false;
+        } else if (clause == Clause.BEFORE_NAME
+                && !isCustomSetting
+                && (token.is("local") || token.is("session"))) {
+            // The name follows, or goes on with a dot.
+            return false;
         } else if (clause == Clause.BEFORE_NAME && token.isLabel()) {
             clause = Clause.AFTER_NAME;
             isCustomSetting |= token.text().contains(".");

@@ -7,6 +7,7 @@ import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.internal.InternalClient;
 import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,7 @@ public final class TableChecks {
     public static void run(SqlEngine sql, Consumer<Result> listener) {
         for (String database : databases(sql)) {
             String prefix = Identifiers.quote(database);
-            try (Session session = sql.open(RoleDirectory.SUPERUSER_NAME, database, SETTINGS)) {
+            try (Session session = open(sql, database)) {
                 for (String table : execute(session, TABLES)) {
                     listener.accept(new Result(prefix + "." + table, check(session, table)));
                 }
@@ -53,10 +54,15 @@ public final class TableChecks {
         }
     }
 
+    private static Session open(SqlEngine sql, String database) {
+        return sql.open(
+                RoleDirectory.SUPERUSER_NAME, database, SETTINGS, InternalClient.BACKGROUND);
+    }
+
     private static List<String> databases(SqlEngine sql) {
         QuorateException refusal = null;
         for (String database : List.of(DatabaseDescriptor.FIRST_NAME, "postgres", "template1")) {
-            try (Session session = sql.open(RoleDirectory.SUPERUSER_NAME, database, SETTINGS)) {
+            try (Session session = open(sql, database)) {
                 return execute(session, DATABASES);
             } catch (QuorateException e) {
                 refusal = e;

@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.role;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
@@ -9,6 +10,7 @@ import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.internal.ClusterDefaults;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.RoleStatement;
 import java.util.List;
@@ -64,8 +66,8 @@ public final class Roles {
                 DefaultPrivileges.alter(defaults, session);
                 yield "ALTER DEFAULT PRIVILEGES";
             }
-            case RoleStatement.AlterSetting setting ->
-                    throw DdlErrors.unsupported("ALTER ROLE ALL", setting.position());
+            case RoleStatement.AlterSetting _ ->
+                    throw Check.unreachable("a change of settings has methods of its own");
         };
     }
 
@@ -92,6 +94,25 @@ public final class Roles {
                                 .requireDatabase(database.text())
                                 .oid();
         session.changes().put(role.withSettings(scope, change.apply(role.settingsIn(scope))));
+    }
+
+    /// ALTER ROLE ALL SET and RESET.
+    public static void alterSettingsOfAll(
+            UnaryOperator<Map<String, String>> change, DdlSession session) {
+        ClusterDefaults level = ClusterDefaults.ALL_ROLES;
+        SchemaTransaction changes = session.changes();
+        Map<String, String> before = level.in(changes.catalog().settings());
+        Map<String, String> after = change.apply(before);
+        for (String name : before.keySet()) {
+            if (!after.containsKey(name)) {
+                changes.putSetting(level.keyOf(name), null);
+            }
+        }
+        after.forEach((name, value) -> {
+            if (!value.equals(before.get(name))) {
+                changes.putSetting(level.keyOf(name), value);
+            }
+        });
     }
 
     /// Throws UNDEFINED_OBJECT if there is no such role.

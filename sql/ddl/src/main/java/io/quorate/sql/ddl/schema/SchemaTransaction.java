@@ -22,6 +22,7 @@ import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.store.CatalogVersions;
 import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.internal.ClusterDefaults;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
@@ -383,8 +384,14 @@ public final class SchemaTransaction {
     /// @param value null to reset the cluster's setting
     public void putSetting(String name, @Nullable String value) {
         requireInStatement();
-        overlay.changeDatabases(
-                out -> out.putSetting(name, value), catalog().withSetting(name, value));
+        Catalog changed = catalog().withSetting(name, value);
+        for (ClusterDefaults level : ClusterDefaults.values()) {
+            if (value != null && level.has(name)) {
+                ClusterFeature.CLUSTER_DEFAULTS.require(manager.env());
+                level.checkSize(changed.settings());
+            }
+        }
+        overlay.changeDatabases(out -> out.putSetting(name, value), changed);
     }
 
     /// Removes a database with everything in it. Its rows are left to [DeadStorages].

@@ -2,33 +2,22 @@ package io.quorate.sql.session.audit;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.internal.LogText;
-import io.quorate.sql.access.RoleDirectory;
-import io.quorate.sql.parse.ast.ObjectStatement;
-import io.quorate.sql.parse.ast.RoleStatement;
-import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.prepared.StatementKinds;
-import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.setting.LogSettings;
-import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.transaction.UndoLog;
 import java.util.BitSet;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Writes a session's DDL to the audit log. A statement is logged before it runs, so that no crash leaves a change without
 /// a line. A second line with the same number gives its outcome, once that is final.
 public final class DdlAudit implements TransactionListener {
-    private static final Logger log = LoggerFactory.getLogger("io.quorate.audit");
-
-    private final LogSettings settings;
     private final SessionScope session;
+    private final AuditLines lines;
 
     /// The numbers of the statements that have succeeded in the open transaction.
     private final BitSet pending = new BitSet();
@@ -36,14 +25,14 @@ public final class DdlAudit implements TransactionListener {
     private int nextNumber = 1;
     private long commits;
 
-    private DdlAudit(LogSettings settings, SessionScope session) {
-        this.settings = settings;
+    private DdlAudit(SessionScope session) {
         this.session = session;
+        lines = new AuditLines("ddl", session);
     }
 
     /// Follows the transactions of a session that has not begun one yet.
-    public static DdlAudit attach(LogSettings settings, SessionScope session) {
-        DdlAudit audit = new DdlAudit(settings, session);
+    public static DdlAudit attach(SessionScope session) {
+        DdlAudit audit = new DdlAudit(session);
         session.transactions().completion().addListener(audit);
         session.transactions()
                 .undo()
@@ -56,54 +45,26 @@ public final class DdlAudit implements TransactionListener {
 
     /// Runs a statement without a plan, and logs it if it changes the schema, roles or the cluster.
     public <T> T run(Statement statement, String sql, Supplier<T> work) {
-        if (!isAudited(statement) || !settings.logsDdl()) {
+        if (!isAudited(statement) || !isOn()) {
             return work.get();
         }
         int number = nextNumber++;
-        int[] parts = {0};
-        RedactedSql.render(
-                sql,
-                setsClusterSetting(statement),
-                hasSettings(statement),
-                text -> {
-                    if (++parts[0] == 1) {
-                        logStart(number, text);
-                    } else {
-                        log.info(
-                                "ddl pid={} number={} part={} statement={}",
-                                processId(),
-                                number,
-                                parts[0],
-                                new LogText(text));
-                    }
-                });
+        lines.start(number, statement, sql);
         return follow(number, changesNodes(statement), work);
     }
 
     /// Runs and logs a schema change that has no SQL form.
     public <T> T run(String description, Supplier<T> work) {
-        if (!settings.logsDdl()) {
+        if (!isOn()) {
             return work.get();
         }
         int number = nextNumber++;
-        logStart(number, description);
+        lines.start(number, description);
         return follow(number, false, work);
     }
 
-    private void logStart(int number, String text) {
-        SessionLogin login = session.login();
-        log.info(
-                "ddl pid={} number={} remote={} user={} role={} database={} in_routine={} statement={}",
-                processId(),
-                number,
-                LoginAudit.address(login.client().address()),
-                new LogText(login.userName()),
-                new LogText(
-                        RoleDirectory.name(
-                                session.principal().schema(), session.principal().oid())),
-                new LogText(session.schema().database().name()),
-                session.transactions().block().isInRoutine(),
-                new LogText(text));
+    private boolean isOn() {
+        return !session.settings().require(LogSettings.STATEMENT).equals("none");
     }
 
     /// A statement with CONCURRENTLY commits its own steps, which no later rollback undoes.
@@ -122,12 +83,7 @@ public final class DdlAudit implements TransactionListener {
                             ? error.sqlState()
                             : ErrorCode.INTERNAL_ERROR.sqlState();
             String outcome = commits > commitsBefore ? "incomplete" : "failed";
-            log.info(
-                    "ddl pid={} number={} outcome={} sqlstate={}",
-                    processId(),
-                    number,
-                    outcome,
-                    sqlState);
+            lines.failure(number, outcome, sqlState);
             throw failure;
         }
     }
@@ -138,7 +94,7 @@ public final class DdlAudit implements TransactionListener {
                 number >= 0;
                 number = pending.nextSetBit(number)) {
             pending.clear(number);
-            log.info("ddl pid={} number={} outcome={}", processId(), number, outcome);
+            lines.outcome(number, outcome);
         }
     }
 
@@ -164,11 +120,7 @@ public final class DdlAudit implements TransactionListener {
     @Override
     public void rollbackTo(int savepointsBefore) {}
 
-    private int processId() {
-        return session.login().processId();
-    }
-
-    private static boolean isAudited(Statement statement) {
+    static boolean isAudited(Statement statement) {
         return StatementKinds.changesSchema(statement)
                 || changesNodes(statement)
                 || statement instanceof UtilityStatement.Rebuild
@@ -180,17 +132,5 @@ public final class DdlAudit implements TransactionListener {
         return statement instanceof UtilityStatement.AlterNode
                 || statement instanceof UtilityStatement.DrainNode
                 || statement instanceof UtilityStatement.UpgradeCluster;
-    }
-
-    private static boolean hasSettings(Statement statement) {
-        return statement instanceof RoleStatement.AlterSetting
-                || statement instanceof ObjectStatement.OnRoutines
-                || statement instanceof UtilityStatement.AlterSystem;
-    }
-
-    private static boolean setsClusterSetting(Statement statement) {
-        return statement instanceof UtilityStatement.AlterSystem alter
-                && alter.change() instanceof SessionStatement.Set set
-                && ClusterSettings.contains(set.name());
     }
 }

@@ -1,4 +1,4 @@
-/// The audit log of logins and DDL. It never has a password or the message of an error, which may quote one.
+/// The audit log of logins, DDL and other statements. It never has a password or the message of an error, which may quote one.
 @NullMarked
 package io.quorate.sql.session.audit;
 

@@ -57,7 +57,7 @@ public final class ClusterSettings {
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "ALTER SYSTEM is not supported for parameter \"" + name + "\"")
                     .withHint(
-                            "It changes only %s. ALTER DATABASE and ALTER ROLE set defaults for sessions."
+                            "It changes the defaults of session settings, and %s."
                                     .formatted(String.join(", ", new TreeSet<>(ALL.keySet()))));
         }
         return value == null

@@ -1,7 +1,5 @@
 package io.quorate.sql.session.setting;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.monitor.MonitorSettings;
 import java.util.List;
@@ -22,7 +20,8 @@ public final class LogSettings implements MonitorSettings {
     private static final long RECORDED_MILLIS_DEFAULT = 100;
     private static final String LOGGED = "log_slow_and_failed";
     private static final String CONNECTIONS = "log_connections";
-    private static final String STATEMENT = "log_statement";
+    public static final String STATEMENT = "log_statement";
+    private static final ValueRule STATEMENTS = ValueRule.oneOf("none", "ddl", "mod", "all");
     private static final NumberRule DURATION = new NumberRule(true, "ms", -1, Integer.MAX_VALUE);
 
     static final List<SettingDefinition> DEFINITIONS =
@@ -32,17 +31,11 @@ public final class LogSettings implements MonitorSettings {
                     define(RECORDED, RECORDED_MILLIS_DEFAULT + "ms", DURATION),
                     define(LOGGED, "sample", ValueRule.oneOf("off", "sample", "all")),
                     define(CONNECTIONS, "off", ValueRule.bool()),
-                    define(STATEMENT, "none", LogSettings::acceptStatements));
+                    define(STATEMENT, "none", STATEMENTS));
 
     /// Those that PostgreSQL lets a superuser change for a session, with its rules.
     static final Map<String, ValueRule> OF_SESSIONS =
-            Map.of(
-                    LEVEL,
-                    LogSettings::acceptLevel,
-                    SLOW,
-                    DURATION,
-                    STATEMENT,
-                    ValueRule.oneOf("none", "ddl", "mod", "all"));
+            Map.of(LEVEL, LogSettings::acceptLevel, SLOW, DURATION, STATEMENT, STATEMENTS);
 
     private final Supplier<@Nullable Catalog> catalog;
     private volatile long ownSlowMillis = -1;
@@ -106,10 +99,6 @@ public final class LogSettings implements MonitorSettings {
         return "on".equals(stored(CONNECTIONS));
     }
 
-    public boolean logsDdl() {
-        return "ddl".equals(stored(STATEMENT));
-    }
-
     /// The value of a setting that the cluster leaves to the node; null if the node has no option for it.
     public @Nullable String ownValue(String name) {
         long millis = ownSlowMillis;
@@ -148,18 +137,6 @@ public final class LogSettings implements MonitorSettings {
             throw input.invalid().withHint("Use debug, info, warning or error.");
         }
         return input.folded();
-    }
-
-    private static String acceptStatements(ValueRule.Input input) {
-        if (List.of("mod", "all").contains(input.folded())) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "parameter \"%s\" set to \"%s\" is not supported"
-                                    .formatted(input.name(), input.value()))
-                    .withHint(
-                            "Use ddl. With log_min_duration_statement = 0, all statements are logged.");
-        }
-        return ValueRule.oneOf("none", "ddl").accept(input);
     }
 
     private static SettingDefinition define(String name, String value, ValueRule rule) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,6 +63,9 @@ public final class Settings {
                     SessionRoles.ROLE,
                     SessionRoles.USER);
 
+    /// The settings whose stored values only a superuser sets and resets.
+    private static final Set<String> IMPOSED = Set.of(TEMP_FILE_LIMIT, LogSettings.STATEMENT);
+
     private static final Pattern NAME_PART =
             Pattern.compile("[A-Za-z_\\P{ASCII}][\\w$\\P{ASCII}]*");
 
@@ -72,7 +77,15 @@ public final class Settings {
 
     // Keyed by lower-case name. Their order has no effect.
     private final Map<String, String> startValues = new HashMap<>();
+    private final Map<String, SettingSource> startSources = new HashMap<>();
     private final Map<String, String> values = new HashMap<>();
+
+    /// The settings that a committed SET has changed, and no RESET since. They do not follow ALTER
+    /// SYSTEM, even if their value is the default.
+    private final Set<String> chosen = new HashSet<>();
+
+    /// The transaction's changes of `chosen`: true after a SET, and false after a RESET.
+    private final Map<String, Boolean> choices = new HashMap<>();
 
     /// The values to restore when the transaction ends in either way.
     private final Map<String, String> onRollback = new LinkedHashMap<>();
@@ -88,7 +101,7 @@ public final class Settings {
     private BooleanSupplier hasVectorExtension = () -> false;
     private UnaryOperator<String> qualifyConfiguration = name -> name;
 
-    private Function<String, @Nullable String> ofCluster = _ -> null;
+    private Function<String, StoredSettings.@Nullable Value> ofCluster = _ -> null;
     private Supplier<PostgresVersion> ofDatabase = () -> PostgresVersion.DEFAULT;
     private PostgresVersion postgresVersion = PostgresVersion.DEFAULT;
     private final Reservation memory;
@@ -111,8 +124,11 @@ public final class Settings {
     }
 
     /// A transaction's changes up to a savepoint, or up to a statement that may be retried.
-    public record Mark(Map<String, String> values, Map<String, String> onCommit) {
-        private static final Mark UNCHANGED = new Mark(Map.of(), Map.of());
+    public record Mark(
+            Map<String, String> values,
+            Map<String, String> onCommit,
+            Map<String, Boolean> choices) {
+        private static final Mark UNCHANGED = new Mark(Map.of(), Map.of(), Map.of());
 
         /// What it holds beyond the mark before it.
         @SuppressWarnings("ReferenceEquality") // An equal copy takes memory of its own.
@@ -197,7 +213,7 @@ public final class Settings {
     }
 
     /// Gives the value of each of the [ClusterSettings]; null for its default.
-    public void readClusterSettingsFrom(Function<String, @Nullable String> source) {
+    public void readClusterSettingsFrom(Function<String, StoredSettings.@Nullable Value> source) {
         ofCluster = source;
     }
 
@@ -229,6 +245,10 @@ public final class Settings {
 
     /// Throws unless the current role may choose this value. Stored defaults need no check, since a role that may has stored them.
     public void authorize(String name, String value) {
+        if (key(name).equals(LogSettings.STATEMENT)) {
+            // Sessions cannot change it, and say so themselves.
+            return;
+        }
         authorizeReset(name);
         if (key(name).equals(REPLICATION_ROLE)
                 && !value.equalsIgnoreCase("origin")
@@ -244,9 +264,9 @@ public final class Settings {
         }
     }
 
-    /// False for a limit that a superuser imposes on the current role.
+    /// False for a limit or an audit that a superuser imposes on the current role.
     public boolean mayReset(String name) {
-        return !key(name).equals(TEMP_FILE_LIMIT) || isSuperuser.getAsBoolean();
+        return !IMPOSED.contains(key(name)) || isSuperuser.getAsBoolean();
     }
 
     private static QuorateException denied(String name) {
@@ -260,8 +280,8 @@ public final class Settings {
         change(name, value);
     }
 
-    /// Applies a start-up parameter. RESET returns to its value.
-    public void start(String name, String value) {
+    /// Applies a stored default or a start-up parameter. RESET returns to its value.
+    public void start(String name, String value, SettingSource source) {
         SettingDefinition definition = define(name);
         if (definition.effect() == Effect.READ_ONLY) {
             warn(ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
@@ -276,8 +296,34 @@ public final class Settings {
             return;
         }
         startValues.put(key, accepted);
+        startSources.put(key, source);
         change(key, accepted);
         resetTransactionModes();
+    }
+
+    /// Replaces the defaults of ALTER SYSTEM, between transactions. A value from any other source
+    /// stays. The defaults were checked when they were stored.
+    void replaceSystemDefaults(Map<String, String> defaults) {
+        Set<String> affected = new TreeSet<>();
+        startSources.forEach((key, source) -> {
+            if (source == SettingSource.SYSTEM) {
+                affected.add(key);
+            }
+        });
+        startSources.keySet().removeAll(affected);
+        startValues.keySet().removeAll(affected);
+        defaults.forEach((name, value) -> {
+            String key = key(define(name).name());
+            if (startSources.putIfAbsent(key, SettingSource.SYSTEM) == null) {
+                startValues.put(key, value);
+                affected.add(key);
+            }
+        });
+        affected.removeAll(chosen);
+        if (!affected.isEmpty()) {
+            affected.forEach(key -> change(key, resetValue(key)));
+            resetTransactionModes();
+        }
     }
 
     /// Whether a superuser asks to change logging for some sessions only. If so, checks the value and sends a notice.
@@ -294,7 +340,9 @@ public final class Settings {
                             "01000",
                             "\"" + key(name) + "\" has no effect on single sessions",
                             null,
-                            "ALTER SYSTEM sets it for the cluster."));
+                            key(name).equals(LogSettings.STATEMENT)
+                                    ? "ALTER SYSTEM, ALTER DATABASE and ALTER ROLE set it."
+                                    : "ALTER SYSTEM sets it for the cluster."));
         }
         return true;
     }
@@ -308,6 +356,13 @@ public final class Settings {
     public boolean onlyTunes(String name) {
         SettingDefinition definition = definitions.get(key(name));
         return definition != null && definition.effect() == Effect.NONE;
+    }
+
+    /// Whether a setting can have a stored default. Throws UNDEFINED_OBJECT if there is no such setting.
+    public boolean takesDefault(String name) {
+        return define(name).effect() != Effect.READ_ONLY
+                && !TRANSACTION_MODES.contains(key(name))
+                && !SessionRoles.isRoleSetting(name);
     }
 
     /// Checks a value that is to be the default of other sessions, and returns it in its normal form.
@@ -344,8 +399,12 @@ public final class Settings {
         if (ofExtension != null) {
             return VectorSettings.effective(ofExtension, values.get(key));
         }
-        String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.apply(key) : null;
-        return changed != null ? changed : values.get(key);
+        StoredSettings.Value stored = clusterValue(key);
+        return stored != null ? stored.text() : values.get(key);
+    }
+
+    private StoredSettings.@Nullable Value clusterValue(String key) {
+        return ClusterSettings.contains(key) ? ofCluster.apply(key) : null;
     }
 
     /// As [#get], but throws UNDEFINED_OBJECT.
@@ -395,6 +454,9 @@ public final class Settings {
             checkLateChange(key, accepted);
         }
         put(key, accepted, local);
+        if (!local && !TRANSACTION_MODES.contains(key)) {
+            choices.put(key, value != null);
+        }
         if (key.equals(SessionRoles.USER)) {
             put(SessionRoles.ROLE, SessionRoles.NONE, local);
         }
@@ -432,8 +494,9 @@ public final class Settings {
                     && !key.equals(SessionRoles.USER)
                     && !key.equals(SessionRoles.ROLE)
                     && !key.equals("is_superuser")
-                    && (!value.equals(values.get(key)) || onCommit.containsKey(key))) {
+                    && (!value.equals(values.get(key)) || isSetBySession(key))) {
                 put(key, value, false);
+                choices.put(key, false);
             }
         }
     }
@@ -441,6 +504,16 @@ public final class Settings {
     public void endTransaction(boolean committed) {
         if (!onRollback.isEmpty()) {
             (committed ? onCommit : onRollback).forEach(this::change);
+            if (committed) {
+                choices.forEach((key, isSet) -> {
+                    if (isSet) {
+                        chosen.add(key);
+                    } else {
+                        chosen.remove(key);
+                    }
+                });
+            }
+            choices.clear();
             onRollback.clear();
             undoBytes = 0;
             recount();
@@ -451,6 +524,7 @@ public final class Settings {
 
     /// Undoes the changes of a failed transaction. Its modes stay until it ends, for AND CHAIN.
     public void failTransaction() {
+        choices.clear();
         onRollback.forEach((key, before) -> {
             if (!TRANSACTION_MODES.contains(key)) {
                 change(key, before);
@@ -464,13 +538,15 @@ public final class Settings {
         }
         Map<String, String> changed = new HashMap<>();
         onRollback.keySet().forEach(key -> changed.put(key, require(key)));
-        return new Mark(changed, new HashMap<>(onCommit));
+        return new Mark(changed, new HashMap<>(onCommit), new HashMap<>(choices));
     }
 
     public void rollbackTo(Mark mark) {
         onRollback.forEach((key, before) -> change(key, mark.values().getOrDefault(key, before)));
         onCommit.clear();
         onCommit.putAll(mark.onCommit());
+        choices.clear();
+        choices.putAll(mark.choices());
     }
 
     public StatementSettings forStatements() {
@@ -550,8 +626,27 @@ public final class Settings {
                                 each.defaultValue(),
                                 effective(key, resetValue(key)),
                                 each.description(),
-                                contextOf(key, each))));
+                                contextOf(key, each),
+                                sourceOf(key).shown())));
         return listed;
+    }
+
+    private SettingSource sourceOf(String key) {
+        StoredSettings.Value stored = clusterValue(key);
+        if (stored != null) {
+            return stored.source();
+        }
+        boolean isSet =
+                TRANSACTION_MODES.contains(key)
+                        ? !require(key).equals(resetValue(key))
+                        : isSetBySession(key);
+        return isSet
+                ? SettingSource.SESSION
+                : startSources.getOrDefault(key, SettingSource.DEFAULT);
+    }
+
+    private boolean isSetBySession(String key) {
+        return onCommit.containsKey(key) || choices.getOrDefault(key, chosen.contains(key));
     }
 
     private static String contextOf(String key, SettingDefinition definition) {

@@ -62,6 +62,7 @@ import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.UtilityServices;
+import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.SessionScope;
@@ -506,6 +507,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     private Map<String, String> storable(Map<String, String> values) {
         values.keySet().forEach(name -> SettingVersions.check(name, clusterVersion()));
+        if (values.containsKey(LogSettings.STATEMENT)) {
+            SettingVersions.checkStatementLog(clusterVersion());
+        }
         return values;
     }
 

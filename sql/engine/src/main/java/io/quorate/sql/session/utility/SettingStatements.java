@@ -9,10 +9,12 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.internal.ClusterDefaults;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.session.setting.ClusterSettings;
+import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.setting.SearchPath;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
@@ -75,7 +77,26 @@ final class SettingStatements {
             changed.put(TablePlacement.LEADER_ZONE, value);
             return changed;
         }
+        if (name.equalsIgnoreCase(LogSettings.STATEMENT)) {
+            return withLoggedStatements(defaults, value);
+        }
         return changedClauses(defaults, change);
+    }
+
+    /// @param value null to reset `log_statement`
+    private Map<String, String> withLoggedStatements(
+            Map<String, String> defaults, @Nullable String value) {
+        String name = LogSettings.STATEMENT;
+        if (value != null || defaults.containsKey(name)) {
+            settings.authorizeReset(name);
+        }
+        Map<String, String> changed = new LinkedHashMap<>(defaults);
+        changed.compute(name, (_, _) -> acceptInCluster(name, value));
+        return changed;
+    }
+
+    private @Nullable String acceptInCluster(String name, @Nullable String value) {
+        return ClusterSettings.accept(name, value, message -> session.warn("22023", message));
     }
 
     /// The empty name stands for no zone.
@@ -100,29 +121,31 @@ final class SettingStatements {
             changed.put(settings.displayName(name), settings.checkDefault(name, value));
         } else if (name.equals("all")) {
             changed.keySet().removeIf(settings::mayReset);
-        } else {
+        } else if (!name.equalsIgnoreCase(LogSettings.STATEMENT)) {
             settings.authorizeReset(name);
             changed.remove(settings.displayName(name));
         }
         return changed;
     }
 
-    /// What ALTER SYSTEM changes, by name; a null value resets the setting.
+    /// What ALTER SYSTEM changes, by the keys of the cluster's settings; a null value resets the setting.
     Map<String, @Nullable String> changedInCluster(SessionStatement change, Catalog catalog) {
         Map<String, @Nullable String> changed = new LinkedHashMap<>();
         String name = nameOf(change).toLowerCase(Locale.ROOT);
         if (change instanceof SessionStatement.Reset && name.equals("all")) {
             catalog.settings().keySet().forEach(each -> changed.put(each, null));
+            changed.keySet().removeIf(ClusterDefaults.ALL_ROLES::has);
         } else {
             String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
             if (value != null && name.equals(TablePlacement.LEADER_ZONE)) {
                 checkZone(value);
             }
-            if (!settings.onlyTunes(name)) {
+            if (ClusterSettings.contains(name) || !settings.takesDefault(name)) {
+                changed.put(name, acceptInCluster(name, value));
+            } else if (!settings.onlyTunes(name)) {
                 changed.put(
-                        name,
-                        ClusterSettings.accept(
-                                name, value, message -> session.warn("22023", message)));
+                        ClusterDefaults.SYSTEM.keyOf(settings.displayName(name)),
+                        value == null ? null : settings.checkDefault(name, value));
             } else if (value != null) {
                 // This sends the notice.
                 settings.checkDefault(name, value);

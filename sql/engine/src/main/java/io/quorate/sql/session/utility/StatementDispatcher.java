@@ -18,6 +18,7 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.restore.Flashback;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
+import io.quorate.sql.internal.ClusterDefaults;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -117,7 +118,7 @@ public final class StatementDispatcher implements ClientStatements {
                         services.env(), services.meta(), services.schemas(), transactions);
         copies = new CopyStatements(session, planner, runner, services.tools().jobs());
         calls = new CallStatements(functions, planner, runner);
-        audit = DdlAudit.attach(services.logSettings(), session);
+        audit = DdlAudit.attach(session);
     }
 
     public StatementHandle prepare(
@@ -253,6 +254,12 @@ public final class StatementDispatcher implements ClientStatements {
     private UtilityResult authorizeAndDispatch(StatementHandle handle, @Nullable Object[] values) {
         Statement statement = handle.statement();
         ActiveTransaction active = transactions.active();
+        if (statement instanceof UtilityStatement.AlterSystem
+                && !transactions.block().isInBlock()
+                && !active.hasSnapshot()) {
+            // As in PostgreSQL, it can undo a read-only default.
+            settings.change("transaction_read_only", "off", true);
+        }
         if (active.isDeclaredReadOnly() && StatementKinds.changesSchema(statement)) {
             throw active.readOnlyError("change the schema");
         }
@@ -442,9 +449,14 @@ public final class StatementDispatcher implements ClientStatements {
                 settings.changedInCluster(statement.change(), services.schemas().catalog());
         changed.forEach((name, value) -> {
             if (value != null) {
-                SettingVersions.check(name, services.env().clusterVersion());
+                SettingVersions.check(
+                        ClusterDefaults.nameOf(name), services.env().clusterVersion());
             }
         });
+        String logged = changed.get(LogSettings.STATEMENT);
+        if ("mod".equals(logged) || "all".equals(logged)) {
+            SettingVersions.checkStatementLog(services.env().clusterVersion());
+        }
         if (changed.get(LogSettings.LEVEL) != null && !services.logSettings().appliesLevel()) {
             session.warn(
                     "01000", "\"log_min_messages\" has no effect on a node inside an application");

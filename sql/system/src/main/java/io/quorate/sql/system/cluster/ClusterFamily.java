@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.SystemView.PreparedStatement;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
+import io.quorate.sql.internal.ClusterDefaults;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.parse.source.PasswordText;
 import io.quorate.sql.system.pgcatalog.CollationFamily;
@@ -48,6 +49,7 @@ public final class ClusterFamily {
         contents.ofSchema(PG_CATALOG, "pg_tablespace", (schema, rows) -> tablespaces(rows));
         contents.ofSchema(PG_CATALOG, "pg_language", (schema, rows) -> languages(rows));
         contents.ofSession(PG_CATALOG, "pg_settings", ClusterFamily::settings);
+        contents.ofSession(PG_CATALOG, "pg_file_settings", ClusterFamily::systemSettings);
         contents.ofSession(PG_CATALOG, "pg_prepared_statements", ClusterFamily::preparedStatements);
         contents.ofSession(PG_CATALOG, "pg_cursors", ClusterFamily::cursors);
 
@@ -91,16 +93,39 @@ public final class ClusterFamily {
 
     private static void databaseSettings(Schema schema, RowSet rows) {
         RoleFamily.settings(schema, rows);
+        settingsOfAllRoles(0, ClusterDefaults.ALL_ROLES.in(schema.catalog().settings()), rows);
         for (DatabaseDescriptor database : schema.catalog().databases()) {
-            List<String> settings =
-                    database.settings().entrySet().stream()
-                            .map(each -> each.getKey() + "=" + each.getValue())
-                            .toList();
-            if (!settings.isEmpty()) {
+            settingsOfAllRoles(database.oid(), database.settings(), rows);
+        }
+    }
+
+    /// @param database 0 for all
+    private static void settingsOfAllRoles(long database, Map<String, String> values, RowSet rows) {
+        List<String> settings =
+                values.entrySet().stream()
+                        .map(each -> each.getKey() + "=" + each.getValue())
+                        .toList();
+        if (!settings.isEmpty()) {
+            rows.row()
+                    .set("setdatabase", database)
+                    .set("setrole", 0)
+                    .set("setconfig", SqlArray.of(SqlType.TEXT, settings));
+        }
+    }
+
+    /// Lists what ALTER SYSTEM has set. Every role sees the defaults of sessions, which apply to it.
+    private static void systemSettings(SystemContext context, RowSet rows) {
+        Principal reader = Principal.of(context);
+        boolean readsAll = reader.hasPrivilegesOf(RoleDirectory.READ_ALL_SETTINGS);
+        int number = 0;
+        for (Map.Entry<String, String> each : context.schema().catalog().settings().entrySet()) {
+            String key = each.getKey();
+            if (ClusterDefaults.SYSTEM.has(key) || (readsAll && !ClusterDefaults.isKey(key))) {
                 rows.row()
-                        .set("setdatabase", database.oid())
-                        .set("setrole", 0)
-                        .set("setconfig", SqlArray.of(SqlType.TEXT, settings));
+                        .set("seqno", ++number)
+                        .set("name", ClusterDefaults.nameOf(key))
+                        .set("setting", each.getValue())
+                        .set("applied", true);
             }
         }
     }
@@ -291,7 +316,7 @@ public final class ClusterFamily {
                     .set("short_desc", setting.description())
                     .set("context", setting.context())
                     .set("vartype", "string")
-                    .set("source", setting.isDefault() ? "default" : "session")
+                    .set("source", setting.source())
                     .set("boot_val", setting.defaultValue())
                     .set("reset_val", setting.startValue())
                     .set("pending_restart", false);

@@ -35,6 +35,26 @@ final class ClusterVersionTest {
     }
 
     @Test
+    void theDefaultsOfTheClusterAreRestored(@TempDir Path directory) {
+        try (BackupCluster source = new BackupCluster(0, 0)) {
+            source.client(() -> {
+                source.sql("ALTER ROLE ALL SET lock_timeout = '1s'");
+                source.sql("ALTER SYSTEM SET default_transaction_read_only = on");
+                source.backup(directory, false, Duration.ZERO);
+                return true;
+            });
+        }
+        try (BackupCluster target = new BackupCluster(1, 1)) {
+            target.client(() -> {
+                target.restore(directory, null);
+                assertThat(target.sql("SHOW lock_timeout")).containsExactly("1s");
+                assertThat(target.sql("SHOW transaction_read_only")).containsExactly("on");
+                return true;
+            });
+        }
+    }
+
+    @Test
     void aBackupOfALaterVersionIsRefused(@TempDir Path directory) {
         try (BackupCluster source = new BackupCluster(0, 0)) {
             source.client(() -> {

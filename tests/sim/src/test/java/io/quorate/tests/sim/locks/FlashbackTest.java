@@ -219,7 +219,7 @@ class FlashbackTest {
         assertThat(other.ask("SET history_retention = '2h'")).isEqualTo("ERROR 55P02");
         assertThat(other.ask("ALTER SYSTEM SET history_retention = '1min'"))
                 .isEqualTo("ERROR 22023");
-        assertThat(other.ask("ALTER SYSTEM SET work_mem = '8MB'")).isEqualTo("ERROR 0A000");
+        assertThat(other.ask("ALTER SYSTEM SET shared_buffers = '8MB'")).isEqualTo("ERROR 0A000");
         assertThat(other.ask("BEGIN; ALTER SYSTEM RESET ALL")).isEqualTo("ERROR 25001");
         assertThat(other.ask("ROLLBACK; CREATE ROLE ann; SET ROLE ann; ALTER SYSTEM RESET ALL"))
                 .isEqualTo("ERROR 42501");

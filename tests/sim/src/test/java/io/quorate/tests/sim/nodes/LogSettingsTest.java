@@ -71,8 +71,8 @@ final class LogSettingsTest {
         assertThat(levels).containsExactly("DEBUG", "null");
         assertThat(operator.query("ALTER SYSTEM SET log_min_messages = loud"))
                 .isEqualTo("ERROR 22023");
-        assertThat(operator.query("ALTER SYSTEM SET log_statement = 'all'"))
-                .isEqualTo("ERROR 0A000");
+        assertThat(operator.query("ALTER SYSTEM SET log_statement = 'some'"))
+                .isEqualTo("ERROR 22023");
 
         Cluster.NODES.forEach(scenario.cluster()::losePowerAndRestart);
         log.list.clear();
@@ -89,7 +89,7 @@ final class LogSettingsTest {
         scenario.connect(1).run("ALTER SYSTEM SET log_statement = 'none'; DROP TABLE t");
         assertThat(take())
                 .containsExactly(
-                        "ALTER ROLE ann SET log_statement = none: failed 55P02",
+                        "ALTER ROLE ann SET log_statement = none: failed 42501",
                         "ALTER SYSTEM RESET ALL: failed 42501",
                         "ALTER SYSTEM SET log_statement = 'none': committed");
     }

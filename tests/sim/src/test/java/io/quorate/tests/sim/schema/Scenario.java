@@ -23,6 +23,7 @@ import io.quorate.txn.api.Transaction;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -85,6 +86,23 @@ public final class Scenario implements AutoCloseable {
         Cluster.Node node = cluster.node(new NodeId(gateway));
         return new Connection(
                 node.env(), world.call(node.env(), () -> engines.converse(node, database, client)));
+    }
+
+    /// Logs in as a role, with start-up parameters. The cluster must be open.
+    public Connection logIn(int gateway, String user, Map<String, String> settings, Client client) {
+        Env env = cluster.node(new NodeId(gateway)).env();
+        return new Connection(
+                env,
+                world.call(
+                        env,
+                        () ->
+                                new SqlConversation(
+                                        engine(gateway)
+                                                .open(
+                                                        user,
+                                                        QuorateSql.DATABASE,
+                                                        settings,
+                                                        client))));
     }
 
     public Cluster cluster() {
@@ -198,7 +216,7 @@ public final class Scenario implements AutoCloseable {
         }
 
         /// Completes with an empty text, or the SQLSTATE of an error.
-        Promise<String> startCopy(String statement, String data) {
+        public Promise<String> startCopy(String statement, String data) {
             Promise<String> result = new Promise<>();
             env.tasks()
                     .start(
@@ -214,7 +232,7 @@ public final class Scenario implements AutoCloseable {
             return result;
         }
 
-        void pipeline(List<String> statements) {
+        public void pipeline(List<String> statements) {
             world.call(env, () -> sql.pipeline(statements));
         }
 

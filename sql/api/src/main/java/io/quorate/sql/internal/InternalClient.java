@@ -1,0 +1,21 @@
+package io.quorate.sql.internal;
+
+import io.quorate.sql.api.Client;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/// A client whose statements are Quorate's own. The cluster's defaults do not limit its session,
+/// and `log_statement` logs only its schema changes.
+public interface InternalClient extends Client {
+    /// The client of work that a node does by itself.
+    InternalClient BACKGROUND =
+            new InternalClient() {
+                @Override
+                public @Nullable InetSocketAddress address() {
+                    return null;
+                }
+
+                @Override
+                public void disconnect() {}
+            };
+}

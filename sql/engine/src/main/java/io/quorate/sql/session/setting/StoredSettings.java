@@ -1,0 +1,144 @@
+package io.quorate.sql.session.setting;
+
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.internal.ClusterDefaults;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The settings that the catalog has for one session, at the levels of the cluster, its database
+/// and the role that logged in. For the session's thread.
+///
+/// The defaults of ALTER SYSTEM and `log_statement` follow the catalog while the session is open.
+/// The other defaults are read once.
+public final class StoredSettings {
+    /// The settings on which the results of expressions depend. An application's own have a dot.
+    private static final Pattern OF_EXPRESSIONS =
+            Pattern.compile(
+                    "(?i)TimeZone|DateStyle|IntervalStyle|bytea_output|default_text_search_config|search_path|.*\\..*");
+
+    private final Supplier<Catalog> catalog;
+    private final RoleDescriptor login;
+    private final long database;
+    private final boolean isInternal;
+
+    /// The defaults of ALTER SYSTEM that the session has.
+    private Map<String, String> followed = Map.of();
+
+    /// The last catalog version with which `followed` was compared.
+    private long followedVersion = -1;
+
+    /// The catalog version from which `loggedStatements` was read.
+    private long loggedVersion = -1;
+
+    private @Nullable Value loggedStatements;
+
+    /// A stored value, and the level that has it.
+    public record Value(String text, SettingSource source) {}
+
+    /// @param catalog gives the newest committed catalog
+    /// @param isInternal whether the session does Quorate's own work. It then takes only those of
+    ///     the cluster's defaults that [expressions depend on][#affectsExpressions]
+    public StoredSettings(
+            Supplier<Catalog> catalog, RoleDescriptor login, long database, boolean isInternal) {
+        this.catalog = catalog;
+        this.login = login;
+        this.database = database;
+        this.isInternal = isInternal;
+    }
+
+    public static boolean affectsExpressions(String name) {
+        return OF_EXPRESSIONS.matcher(name).matches();
+    }
+
+    /// Returns the values of each level, beginning with the level that the others override.
+    public Map<SettingSource, Map<String, String>> levels() {
+        return levels(catalog.get(), login);
+    }
+
+    /// Gives a new session its defaults.
+    public void start(Settings settings) {
+        levels().forEach((source, values) ->
+                values.forEach((name, value) -> {
+                    if (source != SettingSource.SYSTEM && !ClusterSettings.contains(name)) {
+                        settings.start(name, value, source);
+                    }
+                }));
+        follow(settings);
+    }
+
+    /// Applies what ALTER SYSTEM has changed since the last call. The session is between transactions.
+    public void follow(Settings settings) {
+        Catalog now = catalog.get();
+        if (now.version() != followedVersion) {
+            followedVersion = now.version();
+            Map<String, String> defaults = defaults(ClusterDefaults.SYSTEM, now);
+            if (!defaults.equals(followed)) {
+                followed = defaults;
+                settings.replaceSystemDefaults(defaults);
+            }
+        }
+    }
+
+    /// Returns the session's value of one of the [ClusterSettings], or null if none is stored.
+    public @Nullable Value ofCluster(String name) {
+        Catalog now = catalog.get();
+        if (name.equals(LogSettings.STATEMENT)) {
+            if (now.version() != loggedVersion) {
+                loggedStatements = loggedStatementsIn(now);
+                loggedVersion = now.version();
+            }
+            return loggedStatements;
+        }
+        String text = ClusterSettings.valueOf(name, now, database);
+        if (text == null) {
+            return null;
+        }
+        boolean isOwn = text.equals(ofDatabase(now).get(name));
+        return new Value(text, isOwn ? SettingSource.DATABASE : SettingSource.SYSTEM);
+    }
+
+    /// A session whose role was dropped keeps the values that the role had at the login.
+    private @Nullable Value loggedStatementsIn(Catalog now) {
+        RoleDescriptor role = RoleDirectory.find(now.schema(Catalog.SHARED), login.oid());
+        String ofSystem = now.settings().get(LogSettings.STATEMENT);
+        Value found = ofSystem == null ? null : new Value(ofSystem, SettingSource.SYSTEM);
+        for (var level : levels(now, Objects.requireNonNullElse(role, login)).entrySet()) {
+            String text = level.getValue().get(LogSettings.STATEMENT);
+            if (text != null) {
+                found = new Value(text, level.getKey());
+            }
+        }
+        return found;
+    }
+
+    private Map<SettingSource, Map<String, String>> levels(Catalog now, RoleDescriptor role) {
+        Map<SettingSource, Map<String, String>> levels = new EnumMap<>(SettingSource.class);
+        levels.put(SettingSource.SYSTEM, defaults(ClusterDefaults.SYSTEM, now));
+        levels.put(SettingSource.ALL_ROLES, defaults(ClusterDefaults.ALL_ROLES, now));
+        levels.put(SettingSource.DATABASE, ofDatabase(now));
+        levels.put(SettingSource.ROLE, role.settingsIn(0));
+        levels.put(SettingSource.ROLE_IN_DATABASE, role.settingsIn(database));
+        return levels;
+    }
+
+    private Map<String, String> ofDatabase(Catalog now) {
+        DatabaseDescriptor found = now.database(database);
+        return found == null ? Map.of() : found.settings();
+    }
+
+    private Map<String, String> defaults(ClusterDefaults level, Catalog now) {
+        Map<String, String> defaults = level.in(now.settings());
+        if (isInternal) {
+            defaults.keySet()
+                    .removeIf(name -> !affectsExpressions(name) && !ClusterSettings.contains(name));
+        }
+        return defaults;
+    }
+}
