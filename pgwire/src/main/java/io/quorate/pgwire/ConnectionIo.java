@@ -7,9 +7,12 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.common.memory.MemoryClaim;
 import io.quorate.common.memory.MemoryPool;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,6 +36,9 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     /// Of waiting messages, as [InputMemory] counts them.
     private static final long WAITING_BYTES_MAX = 768 << 10;
 
+    /// The limit of waiting messages while client memory is short.
+    private static final long WAITING_BYTES_MIN = 48 << 10;
+
     /// Of the messages that a look ahead takes out of the waiting ones, counted likewise.
     private static final long AHEAD_BYTES_MAX = 2 << 20;
 
@@ -55,6 +61,9 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     private static final long SHORT_GAP_NANOS = 150_000L;
 
     private static final long BLOCKED_NANOS = 100_000_000L;
+
+    /// How long a statement keeps its claim on memory while it waits for its client.
+    private static final long CLAIM_NANOS = 1_000_000_000L;
 
     private final Env env;
     private final ClientChannel channel;
@@ -87,6 +96,9 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     private final Deque<Held> held = new ArrayDeque<>();
 
     private long heldBytes;
+
+    /// Ends the count of the last postponed message in its transaction's claim.
+    private @Nullable Runnable unclaim;
 
     /// How many messages [#next] has returned.
     private long consumed;
@@ -130,8 +142,40 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         return message;
     }
 
+    /// As [#next()], for a message that the running statement waits for.
+    FrontendMessage nextOfStatement() {
+        FrontendMessage message = next(CLAIM_NANOS);
+        if (message != null) {
+            return message;
+        }
+        StatementMemory.claim().standAside();
+        return next();
+    }
+
+    /// Waits until the running request may use the memory of a postponed message, and then for
+    /// that message. After a cancel, an error takes its place.
+    FrontendMessage receive(FrontendMessage.Postponed postponed) {
+        MemoryClaim claim = StatementMemory.claim();
+        long bytes = InputMemory.bytesOf(postponed.length());
+        try {
+            claim.awaitRoom(bytes);
+        } catch (QuorateException cancelled) {
+            postponed.resume().accept(cancelled);
+            return next();
+        }
+        postponed.resume().accept(null);
+        FrontendMessage message = nextOfStatement();
+        claim.add(bytes);
+        unclaim = () -> claim.add(-bytes);
+        return message;
+    }
+
     /// As [#next()]; null if none comes in time, or after [#wake]. The message before it is no longer counted.
     @Nullable FrontendMessage next(long timeoutNanos) {
+        if (unclaim != null) {
+            unclaim.run();
+            unclaim = null;
+        }
         if (takenFrom == taken.size()) {
             taken.clear();
             takenFrom = 0;
@@ -178,13 +222,17 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         held.add(new Held(consumed + taken.size() - takenFrom, batch.bytes()));
         heldBytes += batch.bytes();
         if (waitingBytes.addAndGet(-batch.bytes()) <= waitingBytesMax() / 2
-                && !channel.config().isAutoRead()) {
+                && !channel.config().isAutoRead()
+                && !input.isPostponing()) {
             channel.config().setAutoRead(true);
         }
     }
 
     private long waitingBytesMax() {
-        return input.isOverdrawn() ? 0 : WAITING_BYTES_MAX;
+        if (input.isOverdrawn()) {
+            return 0;
+        }
+        return input.hasAmpleRoom() ? WAITING_BYTES_MAX : WAITING_BYTES_MIN;
     }
 
     /// A client that asks one thing after the other has the next message here before this thread would have
@@ -251,7 +299,10 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
             if (isEnding) {
                 channel.close().awaitUninterruptibly();
             } else if (!turn.isDone() && whileBlocked == null) {
-                turn.await();
+                if (turn.await(env, CLAIM_NANOS) == null) {
+                    StatementMemory.claim().standAside();
+                    turn.await();
+                }
             } else if (!turn.isDone() && whileBlocked != null) {
                 turn.await(env, BLOCKED_NANOS);
                 whileBlocked.run();

@@ -150,6 +150,7 @@ final class Conversation {
                     FrontendMessage.CopyDone _,
                     FrontendMessage.CopyFail _ ->
                     throw Check.unreachable("ignored above");
+            case FrontendMessage.Postponed _ -> throw Check.unreachable("the caller receives it");
             case FrontendMessage.FunctionCall call -> functionCall(call);
             case FrontendMessage.Opening _ ->
                     throw new QuorateException(

@@ -36,7 +36,7 @@ final class CopyFlow {
         reply.copyResponse('G', sink.binary(), sink.columnCount());
         io.send(reply.buffer());
         while (true) {
-            FrontendMessage message = io.next();
+            FrontendMessage message = io.nextOfStatement();
             switch (message) {
                 case FrontendMessage.CopyData data -> sink.data(joined(data.data()));
                 case FrontendMessage.CopyDone _ -> {

@@ -19,6 +19,7 @@ final class InputMemory implements FrontendDecoder.Admission {
     private long heldBytes;
     private boolean isClosed;
     private volatile boolean isOverdrawn;
+    private volatile boolean isPostponing;
 
     /// Of the message that is being decoded. Owned by the event loop.
     private long admittedBytes;
@@ -27,13 +28,36 @@ final class InputMemory implements FrontendDecoder.Admission {
         this.heap = heap;
     }
 
+    /// Returns the bytes that a message counts for.
+    static long bytesOf(int length) {
+        return OVERHEAD_BYTES + (long) COPIES * length;
+    }
+
+    @Override
+    public boolean postpones(int length) {
+        isPostponing =
+                length <= heap.messageBytesMax() && !heap.clients().hasAmpleRoom(bytesOf(length));
+        return isPostponing;
+    }
+
+    /// Whether a long message waits to be admitted, so that the connection must not read.
+    boolean isPostponing() {
+        return isPostponing;
+    }
+
+    /// Whether the node has room for connections to read far ahead.
+    boolean hasAmpleRoom() {
+        return heap.clients().hasAmpleRoom(0);
+    }
+
     @Override
     public synchronized void admit(int length) {
+        isPostponing = false;
         if (length > heap.messageBytesMax()) {
             throw MemoryPool.exceeded(
                     "a message of " + length + " bytes", "message size", heap.messageBytesMax());
         }
-        long bytes = OVERHEAD_BYTES + (long) COPIES * length;
+        long bytes = bytesOf(length);
         long total = heldBytes + bytes;
         long more = charge(total) - charge(heldBytes);
         if (length > FrontendDecoder.BUFFERED_BYTES_MAX) {

@@ -346,12 +346,27 @@ final class PgConnection implements Client {
     /// Takes a message and those that came with it, up to the first after which the client may wait for an answer: a
     /// cancel between two of them is not lost. False when the connection is over.
     private boolean takeRun(Conversation conversation, FrontendMessage first) {
-        for (FrontendMessage message = first; conversation.take(message); message = io.next()) {
+        for (FrontendMessage message = whole(first);
+                conversation.take(message);
+                message = whole(io.next())) {
             if (!leadsOn(message) || io.peek() == null || termination != null) {
                 return true;
             }
         }
         return false;
+    }
+
+    /// Returns a message, after waiting for it if it is postponed.
+    private FrontendMessage whole(FrontendMessage message) {
+        if (!(message instanceof FrontendMessage.Postponed postponed)) {
+            return message;
+        }
+        FrontendMessage received = io.receive(postponed);
+        QuorateException reason = termination;
+        if (reason != null) {
+            throw reason;
+        }
+        return received;
     }
 
     private static boolean leadsOn(FrontendMessage message) {

@@ -132,6 +132,7 @@ final class ReplicationFlow {
                             ErrorCode.CONNECTION_FAILURE,
                             "the connection ended during replication");
                 }
+                case FrontendMessage.Postponed postponed -> postponed.resume().accept(null);
                 case FrontendMessage.Flush _ -> {
                     // Everything has been sent.
                 }

@@ -91,6 +91,11 @@ public final class Cancellation {
         return work == UNSTOPPABLE ? inner : () -> work.cancellation.run(env, inner);
     }
 
+    /// Whether anything can cancel the calling thread's work.
+    public static boolean isPossible() {
+        return work() != UNSTOPPABLE;
+    }
+
     /// Whether the calling thread's work is to end.
     public static boolean isWanted() {
         return work().cancellation.isCancelled();

@@ -10,6 +10,7 @@ public final class HeapBudget {
     private final MemoryPool total;
     private final MemoryPool clients;
     private final MemoryPool sessions;
+    private final MemoryPool traces;
     private final MemoryPool preparedPlans;
     private final MemoryPool backups;
     private final MemoryPool referenceTables;
@@ -26,6 +27,7 @@ public final class HeapBudget {
         total = new MemoryPool("total memory", heapBytes / 4 * 3, null);
         clients = new MemoryPool("client memory", heapBytes / 2, total);
         sessions = new MemoryPool("total session state", heapBytes / 4, clients);
+        traces = new MemoryPool("trace memory", heapBytes / 16, clients);
         preparedPlans = new MemoryPool("prepared plans", heapBytes / 16, total);
         backups = new MemoryPool("backup memory", heapBytes / 4, total);
         referenceTables = new MemoryPool("reference tables", heapBytes / 8, total);
@@ -49,6 +51,11 @@ public final class HeapBudget {
     /// A pool for what one session keeps between statements.
     public MemoryPool newSessionState() {
         return new MemoryPool("session state", heapBytes / 8, sessions);
+    }
+
+    /// The open trace and the last trace of each session.
+    public MemoryPool traces() {
+        return traces;
     }
 
     /// The plans of the plan cache, of prepared statements and of routines, which can be dropped and made again.

@@ -11,11 +11,22 @@ public final class MemoryAccount implements AutoCloseable {
     private static final long UNIT_BYTES = 16 << 10;
 
     private final MemoryPool pool;
+    private final MemoryClaim claim;
     private long heldBytes;
     private boolean isClosed;
 
     public MemoryAccount(MemoryPool pool) {
+        this(pool, MemoryClaim.NONE);
+    }
+
+    /// @param claim counts the account too, and can make a required growth wait
+    public MemoryAccount(MemoryPool pool, MemoryClaim claim) {
         this.pool = pool;
+        this.claim = claim;
+    }
+
+    MemoryClaim claim() {
+        return claim;
     }
 
     MemoryPool pool() {
@@ -45,7 +56,20 @@ public final class MemoryAccount implements AutoCloseable {
     @Override
     public void close() {
         pool.release(charge(heldBytes));
+        claim.add(-charge(heldBytes));
         isClosed = true;
+    }
+
+    /// Takes bytes from the pool before it waits for the claim, because they may be allocated
+    /// already, and the heap must hold those of all waiters.
+    private void take(long bytes, long totalBytes, String what) {
+        pool.take(bytes, totalBytes, what);
+        try {
+            claim.awaitRoom(bytes);
+        } catch (RuntimeException | Error interrupted) {
+            pool.release(bytes);
+            throw interrupted;
+        }
     }
 
     private long charge(long bytes) {
@@ -65,7 +89,7 @@ public final class MemoryAccount implements AutoCloseable {
             return bytes;
         }
 
-        /// Throws 53200 or 54000, and then keeps its size. Shrinking never fails.
+        /// Throws 53200, 54000 or as [MemoryClaim#awaitRoom], and then keeps its size. Shrinking never fails.
         public void resize(long newBytes) {
             resize(newBytes, true);
         }
@@ -80,6 +104,7 @@ public final class MemoryAccount implements AutoCloseable {
             long more = charge(total) - charge(heldBytes);
             if (more != 0) {
                 pool.force(more);
+                claim.add(more);
             }
             heldBytes = total;
             bytes = newBytes;
@@ -103,10 +128,11 @@ public final class MemoryAccount implements AutoCloseable {
             if (more < 0) {
                 pool.release(-more);
             } else if (more > 0 && isRequired) {
-                pool.take(more, total, what);
+                take(more, total, what);
             } else if (more > 0 && !pool.tryTake(more, total)) {
                 return false;
             }
+            claim.add(more);
             heldBytes = total;
             bytes = newBytes;
             return true;

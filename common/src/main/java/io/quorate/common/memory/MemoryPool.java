@@ -35,6 +35,11 @@ public final class MemoryPool {
         return heldBytes.get();
     }
 
+    /// Whether the pool would be at most a third full with these bytes.
+    public boolean hasAmpleRoom(long moreBytes) {
+        return heldBytes.get() + moreBytes <= bytesMax / 3;
+    }
+
     /// @param consumerBytes what the consumer will hold, these bytes included
     public boolean tryTake(long bytes, long consumerBytes) {
         return takeOrFindFull(bytes, consumerBytes) == null;

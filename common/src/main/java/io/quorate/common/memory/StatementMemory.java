@@ -25,6 +25,7 @@ public final class StatementMemory {
     private final Reservation plan;
     private final Reservation peak;
     private final PageMemory pages;
+    private final MemoryClaim claim;
     private long pinnedBytes;
 
     /// The large arguments of open calls. Each is pinned once, however many calls pass it on.
@@ -40,6 +41,7 @@ public final class StatementMemory {
     /// @param sessionState takes over the charge of a cursor that stays open
     public StatementMemory(MemoryAccount account, @Nullable MemoryAccount sessionState) {
         pages = new PageMemory(account.pool(), sessionState == null ? null : sessionState.pool());
+        claim = account.claim();
         syntax = account.open("the statement");
         plan = account.open("the statement's plan");
         peak = account.open("a row or value");
@@ -108,6 +110,23 @@ public final class StatementMemory {
     /// Returns the room for the pages of the running statement's scans.
     public static PageMemory pages() {
         return CURRENT.isBound() ? CURRENT.get().pages : PageMemory.UNLIMITED;
+    }
+
+    /// Returns the claim of the running statement's transaction.
+    public static MemoryClaim claim() {
+        return CURRENT.isBound() ? CURRENT.get().claim : MemoryClaim.NONE;
+    }
+
+    /// Precedes a [#need] for a value that is not allocated yet. The statement then waits for its
+    /// turn without holding the value's bytes.
+    public static void awaitRoomFor(long bytes) {
+        if (bytes >= LARGE_BYTES && CURRENT.isBound()) {
+            StatementMemory memory = CURRENT.get();
+            long moreBytes = memory.pinnedBytes + bytes - memory.peak.bytes();
+            if (moreBytes > 0) {
+                memory.claim.awaitRoom(moreBytes);
+            }
+        }
     }
 
     public static void addToSyntax(long bytes) {

@@ -14,9 +14,29 @@ public final class SpanBuffer {
     /// The id of every span that began after the buffer was full.
     private static final int DROPPED = -1;
 
+    /// A span with its entries in the lists and maps of its trace, but without its detail.
+    private static final long SPAN_BYTES = 200;
+
     private final List<Span> spans = new ArrayList<>();
     private int lastId;
     private int dropped;
+    private int spansMax = SPANS_MAX;
+    private long bytes;
+
+    /// Sets the most spans, up to [#SPANS_MAX]. Those that have begun stay.
+    public synchronized void limit(int count) {
+        spansMax = Math.min(count, SPANS_MAX);
+    }
+
+    /// About the memory of the spans that have ended.
+    public synchronized long bytes() {
+        return bytes;
+    }
+
+    /// About the memory that further spans without details can take.
+    public synchronized long growthBytesMax() {
+        return SPAN_BYTES * (SPANS_MAX - spans.size());
+    }
 
     public synchronized int nextId() {
         if (isFull()) {
@@ -27,12 +47,17 @@ public final class SpanBuffer {
     }
 
     public synchronized boolean isFull() {
-        return lastId == SPANS_MAX;
+        return lastId >= spansMax;
     }
 
     public synchronized void add(Span span) {
         if (span.id() != DROPPED) {
             spans.add(span);
+            Wait wait = span.lockWait();
+            bytes +=
+                    SPAN_BYTES
+                            + 2L * span.detail().length()
+                            + (wait == null ? 0 : SPAN_BYTES + wait.key().length());
         }
     }
 

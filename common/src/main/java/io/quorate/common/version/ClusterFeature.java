@@ -22,6 +22,7 @@ public enum ClusterFeature {
     TIMED_READ_LOCKS(6, "a lock of a reader for which schema changes wait"),
     LOCK_RELEASES(6, "a report that a transaction has released row locks"),
     HISTORY_GENERATIONS(6, "a history that is stored in generations"),
+    QUEUED_SESSIONS(6, "a list of the sessions that wait for memory"),
     NEW_KEYS(6, "a write that says that its key has no value"),
     LOCK_NEWS(
             6,

@@ -1,6 +1,7 @@
 package io.quorate.pgwire.codec;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.common.bytes.ByteSlice;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts the byte stream into messages. Limits as PostgreSQL's: 10,000 bytes for a start-up packet and
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// 10,000 more bytes in all.
 ///
 /// Only short messages wait in Netty's buffer. A long one is admitted by its header and collected on the heap; if it is
-/// refused, its body is skipped and the connection goes on. Long COPY data is passed on in chunks.
+/// refused, its body is skipped and the connection goes on. While memory is short, a long message is
+/// [postponed][FrontendMessage.Postponed] first. Long COPY data is passed on in chunks.
 public final class FrontendDecoder extends ByteToMessageDecoder {
     /// The longest message that is buffered before it is admitted.
     public static final int BUFFERED_BYTES_MAX = 32 << 10;
@@ -54,11 +57,17 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
     private char longType;
     private int missingBytes;
     private byte @Nullable [] longBody;
+    private boolean isPostponed;
 
     /// Accounts for messages.
     public interface Admission {
         /// Called before a body is allocated. May refuse one above [#BUFFERED_BYTES_MAX] with a [QuorateException].
         void admit(int length);
+
+        /// Returns whether a long message has to wait before it is admitted.
+        default boolean postpones(int length) {
+            return false;
+        }
     }
 
     /// Admits every message.
@@ -88,16 +97,28 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         if (broken) {
             in.skipBytes(in.readableBytes());
+        } else if (isPostponed) {
+            context.channel().config().setAutoRead(false);
         } else if (missingBytes > 0) {
             continueLong(in, out);
         } else if (started) {
-            decodeMessage(in, out);
+            decodeMessage(context, in, out);
         } else {
             decodeOpening(in, out);
         }
         if (broken) {
             // Netty drops the connection if a message is emitted and no input was consumed.
             in.skipBytes(in.readableBytes());
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        if (isPostponed) {
+            // The superclass would read on until it has a message.
+            context.fireChannelReadComplete();
+        } else {
+            super.channelReadComplete(context);
         }
     }
 
@@ -171,7 +192,7 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         out.add(new FrontendMessage.Startup(major, code & 0xffff, parameters));
     }
 
-    private void decodeMessage(ByteBuf in, List<Object> out) {
+    private void decodeMessage(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         if (in.readableBytes() < 5) {
             return;
         }
@@ -190,7 +211,7 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         }
         if (length - 4 > BUFFERED_BYTES_MAX) {
             in.skipBytes(5);
-            beginLong(type, length - 4, out);
+            beginLong(context, type, length - 4, out);
             return;
         }
         if (in.readableBytes() < length + 1) {
@@ -211,18 +232,56 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         }
     }
 
-    private void beginLong(char type, int length, List<Object> out) {
+    private void beginLong(ChannelHandlerContext context, char type, int length, List<Object> out) {
         longType = type;
         missingBytes = length;
-        if (type != 'd') {
-            try {
-                admission.admit(length);
-                longBody = new byte[length];
-            } catch (QuorateException refused) {
-                // The error waits in its place, and counts as an empty message.
-                admission.admit(0);
-                out.add(malformed(type, refused.message(), refused.code().sqlState()));
-            }
+        if (type == 'd') {
+            return;
+        }
+        isPostponed = admission.postpones(length);
+        if (isPostponed) {
+            context.channel().config().setAutoRead(false);
+            out.add(
+                    new FrontendMessage.Postponed(
+                            length,
+                            refusal -> context.executor().execute(() -> resume(context, refusal))));
+        } else {
+            admitLong(out::add);
+        }
+    }
+
+    private void admitLong(Consumer<FrontendMessage> out) {
+        try {
+            admission.admit(missingBytes);
+            longBody = new byte[missingBytes];
+        } catch (QuorateException refusal) {
+            out.accept(refuseLong(refusal));
+        }
+    }
+
+    /// Returns the error that waits in the place of the long message, and counts as an empty one.
+    private FrontendMessage refuseLong(QuorateException refusal) {
+        admission.admit(0);
+        return malformed(longType, refusal.message(), refusal.code().sqlState());
+    }
+
+    /// Goes on with a postponed message, beginning with the bytes that have arrived already.
+    private void resume(ChannelHandlerContext context, @Nullable QuorateException refusal) {
+        if (!context.channel().isActive()) {
+            return;
+        }
+        isPostponed = false;
+        if (refusal == null) {
+            admitLong(context::fireChannelRead);
+        } else {
+            context.fireChannelRead(refuseLong(refusal));
+        }
+        context.channel().config().setAutoRead(true);
+        try {
+            channelRead(context, Unpooled.EMPTY_BUFFER);
+            channelReadComplete(context);
+        } catch (Exception failure) {
+            context.fireExceptionCaught(failure);
         }
     }
 

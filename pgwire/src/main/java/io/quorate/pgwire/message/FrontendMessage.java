@@ -2,8 +2,10 @@ package io.quorate.pgwire.message;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What a client says.
@@ -76,6 +78,11 @@ public sealed interface FrontendMessage {
 
     /// @param arguments those of the function, with the format of its result
     record FunctionCall(int oid, Bind arguments) implements FrontendMessage {}
+
+    /// Not a message: a long one has been announced, and the connection reads nothing until
+    /// `resume` is called. That takes null to receive the message, or the error to put in its place.
+    record Postponed(int length, Consumer<@Nullable QuorateException> resume)
+            implements FrontendMessage {}
 
     /// Not a message: the connection is over, by the client's will or not.
     record Gone() implements FrontendMessage {}

@@ -35,6 +35,7 @@ final class Queries {
             """
             SELECT pid, usename::text AS "user", datname::text AS database,
                    application_name AS application, state, query,
+                   coalesce(wait_event = 'MemoryQueue', false) AS "isQueued",
                    date_part('epoch', clock_timestamp() - xact_start) AS seconds,
                    date_part('epoch', clock_timestamp() - state_change) AS "stateSeconds"
             FROM pg_stat_activity

@@ -12,6 +12,7 @@ function lockName({locktype, mode, relation}) {
 
 function stateBadge(session, isWaiting) {
   if (isWaiting) return badge('bad', 'waiting');
+  if (session.isQueued) return badge('warn', 'queued');
   return session.state && badge(session.state === 'active' ? 'good' : 'warn', session.state);
 }
 
@@ -40,13 +41,25 @@ function waitTree(waits, sessions) {
   return h('ul.waits', [...roots, ...waits.keys()].map(pid => !placed.has(pid) && item(pid)));
 }
 
+function queueTable(queued) {
+  const roles = [...Map.groupBy(queued, session => session.user)].map(([user, sessions]) => ({user, sessions}));
+  return table([
+    {title: 'User', cell: role => role.user},
+    {title: 'Waiting', kind: 'number', cell: role => count(role.sessions.length)},
+    {title: 'Oldest transaction', kind: 'number', cell: role => duration(role.sessions[0].seconds)},
+    {title: 'Its statement', kind: 'fill', cell: ({sessions: [{query}]}) => h('code', {title: query}, query)},
+  ], roles);
+}
+
 function render(data) {
   const sessions = new Map(data.sessions.map(session => [session.pid, session]));
   const waits = new Map(data.waits.map(wait => [wait.pid, {...wait, blockers: numbers(wait.blockers)}]));
   const open = data.sessions.filter(session => session.seconds != null);
+  const queued = data.sessions.filter(session => session.isQueued);
   return [
     tiles([
       ['Waiting for a lock', count(waits.size)],
+      ['Waiting for memory', count(queued.length)],
       ['Open transactions', count(open.length)],
       ['Idle in a transaction', count(open.filter(session => session.state !== 'active').length)],
       ['Oldest transaction', duration(open[0]?.seconds)],
@@ -54,6 +67,7 @@ function render(data) {
     ]),
     card('Lock waits', waits.size > 0 && ['To end a blocker, run ', h('code', 'SELECT pg_terminate_backend(session)')],
       waits.size === 0 ? empty('No session waits for a lock.') : waitTree(waits, sessions)),
+    queued.length > 0 && card('Memory queue', 'Large statements wait until others end. Roles take turns.', queueTable(queued)),
     card('Open transactions', 'Oldest first, from all nodes', open.length === 0 ? empty('No transaction is open.') : table([
       {title: 'Session', cell: session => session.pid},
       {title: 'User', cell: session => session.user},

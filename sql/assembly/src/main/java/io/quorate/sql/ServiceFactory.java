@@ -38,6 +38,7 @@ import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
+import io.quorate.sql.session.overload.MemoryQueue;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.service.ClusterFunctions;
 import io.quorate.sql.session.service.Services;
@@ -110,6 +111,7 @@ record ServiceFactory(
                 new SchemaManager(env, transactions, oracle, meta, store, backgroundLocks);
 
         TemporaryFiles files = new TemporaryFiles(env.disk(), env.metrics());
+        MemoryQueue queue = new MemoryQueue(env, memory.claimBytesMax(), memory.heap().total());
         DdlExecutor ddl = new DdlExecutor(schemas, meta, regions);
         Sequences sequences = new Sequences(env, transactions);
         Binder binder = new Binder(FUNCTIONS);
@@ -150,7 +152,7 @@ record ServiceFactory(
                         system,
                         cluster,
                         planning,
-                        new Execution(memory, files, stages),
+                        new Execution(memory, queue, files, stages),
                         new Coordination(sessions, locks, notifications),
                         feed,
                         sequences,

@@ -5,6 +5,8 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryClaim;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
@@ -52,6 +54,11 @@ public final class MutationBuffer {
     private long residentBytes;
 
     private long takenBytes;
+
+    /// Counts `claimedBytes` of them. It is kept because another thread may release the buffer.
+    private MemoryClaim claim = MemoryClaim.NONE;
+
+    private long claimedBytes;
 
     private long lockBytes;
     private Timestamp latestFloor = Timestamp.ZERO;
@@ -174,8 +181,17 @@ public final class MutationBuffer {
     private void reserve(long memoryBytes) {
         if (memoryBytes > takenBytes) {
             long more = Math.max(STEP_BYTES, memoryBytes - takenBytes);
+            // A first step needs no claim, so a session's small internal transactions never wait.
+            long claimed = takenBytes == 0 ? more - STEP_BYTES : more;
+            if (claimed > 0) {
+                MemoryClaim current = StatementMemory.claim();
+                current.awaitRoom(claimed);
+                claim = claimedBytes == 0 ? current : claim;
+            }
             memory.take(more, takenBytes);
             takenBytes += more;
+            claim.add(claimed);
+            claimedBytes += claimed;
         }
     }
 
@@ -184,6 +200,8 @@ public final class MutationBuffer {
         log.deleteFile();
         memory.giveBack(takenBytes);
         takenBytes = 0;
+        claim.add(-claimedBytes);
+        claimedBytes = 0;
     }
 
     /// The newest write of the same key before a mark.

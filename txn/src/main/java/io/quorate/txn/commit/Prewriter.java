@@ -3,6 +3,8 @@ package io.quorate.txn.commit;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryClaim;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
@@ -47,6 +49,9 @@ final class Prewriter {
     private final LockHolders holders;
     private final TimestampOracle oracle;
     private final CommitPlan plan;
+
+    /// Kept because other threads prewrite too.
+    private final MemoryClaim claim = StatementMemory.claim();
 
     /// Set once a region refused: the others need not try any longer.
     private volatile boolean givenUp;
@@ -259,6 +264,10 @@ final class Prewriter {
             boolean mayBeOver = resolver.isLeftOver(lock) || wait.suspects(lock, nowMillis);
             if (!mayBeOver
                     || !(resolver.resolveForWrite(lock, keys) instanceof Resolution.Cleared)) {
+                if (limitMillis > FIRST_WAIT_MILLIS) {
+                    // The holder may be waiting for memory.
+                    claim.standAside();
+                }
                 nextMillis = Math.min(wait.nextSliceMillis(lock), limitMillis);
                 limitMillis = Math.min(2 * limitMillis, WAIT_MILLIS_MAX);
             }

@@ -9,6 +9,7 @@ import io.quorate.common.env.Slack;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.trace.Wait;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.LockInfo;
@@ -176,6 +177,10 @@ public final class LockWait implements AutoCloseable {
         if (hasTimedOut(now)) {
             throw notAvailable(
                     holders.getFirst(), "lock_timeout (" + timeoutMillis + " ms) passed");
+        }
+        if (!isFirst) {
+            // The holder may be waiting for memory.
+            StatementMemory.claim().standAside();
         }
         long slackMillis = slackMillis(waitedMillis);
         if (mayReport && (isEager || !isFirst)) {

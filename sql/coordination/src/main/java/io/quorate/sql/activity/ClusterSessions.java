@@ -8,6 +8,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.internal.ProcessIds;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,13 +63,19 @@ public final class ClusterSessions {
                         .filter(SessionActivity::isWalSender)
                         .map(SessionActivity::processId)
                         .toList();
+        List<Integer> queued =
+                sessions.stream()
+                        .filter(SessionActivity::isQueued)
+                        .map(SessionActivity::processId)
+                        .toList();
         return new SessionWire.Reply(
                 true,
                 sessions,
                 walSenders,
                 sessions.stream()
                         .map(each -> Check.present(each.encryption(), "the session is local"))
-                        .toList());
+                        .toList(),
+                queued.isEmpty() || !ClusterFeature.QUEUED_SESSIONS.isActive(env) ? null : queued);
     }
 
     /// Of all nodes that answer.

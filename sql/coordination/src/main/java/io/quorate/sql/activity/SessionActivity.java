@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param progress of the index that it builds; null if none
 /// @param isWalSender whether it is a replication connection; [SessionWire.Reply] carries that
 /// @param encryption carried likewise; null if its node did not tell
+/// @param isQueued whether it waits for memory; carried likewise
 @OwnCodec
 public record SessionActivity(
         @Fixed int processId,
@@ -34,12 +35,14 @@ public record SessionActivity(
         String query,
         @Nullable IndexProgress progress,
         boolean isWalSender,
-        @Nullable Encryption encryption) {
+        @Nullable Encryption encryption,
+        boolean isQueued) {
     static final Codec<SessionActivity> CODEC =
             Codecs.record(SessionActivity.class)
                     .with("address", Codecs.nullAs("", Codecs.of(String.class)))
                     .without("isWalSender", false)
-                    .without("encryption", null);
+                    .without("encryption", null)
+                    .without("isQueued", false);
 
     /// The TLS version and cipher suite of a connection.
     public record Encryption(String protocol, String cipher) {
@@ -47,10 +50,11 @@ public record SessionActivity(
     }
 
     public SessionActivity asWalSender() {
-        return with(true, encryption);
+        return with(true, encryption, isQueued);
     }
 
-    SessionActivity with(boolean newIsWalSender, @Nullable Encryption newEncryption) {
+    SessionActivity with(
+            boolean newIsWalSender, @Nullable Encryption newEncryption, boolean newIsQueued) {
         return new SessionActivity(
                 processId,
                 database,
@@ -66,7 +70,8 @@ public record SessionActivity(
                 query,
                 progress,
                 newIsWalSender,
-                newEncryption);
+                newEncryption,
+                newIsQueued);
     }
 
     /// As PostgreSQL has them.

@@ -38,11 +38,13 @@ final class SessionWire {
     /// @param sessions those of the node, where they were asked for
     /// @param walSenders the process ids of the replication connections among them; null before cluster version 4
     /// @param encryptions one for each session; null before cluster version 4
+    /// @param queued the process ids of those that wait for memory; null if none does, and before cluster version 6
     record Reply(
             boolean isFound,
             List<SessionActivity> sessions,
             @Added(1) @Nullable List<Integer> walSenders,
-            @Added(2) @Nullable List<Encryption> encryptions) {
+            @Added(2) @Nullable List<Encryption> encryptions,
+            @Added(3) @Nullable List<Integer> queued) {
         Reply {
             List<SessionActivity> complete = new ArrayList<>();
             for (SessionActivity each : sessions) {
@@ -54,13 +56,15 @@ final class SessionWire {
                                                 && walSenders.contains(each.processId())),
                                 encryptions != null && index < encryptions.size()
                                         ? encryptions.get(index)
-                                        : each.encryption()));
+                                        : each.encryption(),
+                                each.isQueued()
+                                        || (queued != null && queued.contains(each.processId()))));
             }
             sessions = List.copyOf(complete);
         }
 
         Reply(boolean isFound, List<SessionActivity> sessions) {
-            this(isFound, sessions, null, null);
+            this(isFound, sessions, null, null, null);
         }
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.common.env.Slack;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.trace.Step;
 import io.quorate.common.trace.Wait;
 import io.quorate.sql.lock.model.LockTag;
@@ -108,6 +109,8 @@ final class LockWaiter implements AutoCloseable {
                 return outcome;
             }
             Cancellation.check();
+            // The holder may be waiting for memory.
+            StatementMemory.claim().standAside();
             boolean isReader = request.mode() == TableLockMode.TIMED_SHARE;
             // One reading serves the bound and the timeout, so the shorter bound always comes
             // first.

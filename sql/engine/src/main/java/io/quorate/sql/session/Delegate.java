@@ -65,6 +65,7 @@ final class Delegate implements AutoCloseable {
                         });
         parts.notices().take();
         parts.session().transactions().locks().serveDelegate();
+        parts.claim().serveDelegate();
         utilities =
                 new DelegateStatements(
                         parts.functions(), parts.statements().planner(), parts.runner());

@@ -91,6 +91,7 @@ final class DelegateRun {
         } finally {
             parts.session().transactions().completion().rollback();
             parts.workspaces().closeAll();
+            parts.claim().release();
             parts.notices().take();
             sequences.discard();
             tally.take();

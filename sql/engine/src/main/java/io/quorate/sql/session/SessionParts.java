@@ -24,6 +24,7 @@ import io.quorate.sql.plan.explain.CallerMeter;
 import io.quorate.sql.session.body.SessionBodies;
 import io.quorate.sql.session.forward.RowStatements;
 import io.quorate.sql.session.largeobject.SessionLargeObjects;
+import io.quorate.sql.session.overload.SessionClaim;
 import io.quorate.sql.session.portal.Cursors;
 import io.quorate.sql.session.prepared.CachedPlans;
 import io.quorate.sql.session.prepared.NamedStatements;
@@ -63,6 +64,7 @@ import java.util.function.Supplier;
 
 /// What it takes to plan and run statements, in a client's session and in a [Delegate] alike.
 final class SessionParts implements AutoCloseable {
+    private final SessionClaim claim;
     private final SessionMemory memory;
     private final NoticeQueue notices;
     private final SessionTransaction transactions;
@@ -85,7 +87,12 @@ final class SessionParts implements AutoCloseable {
             boolean hasDefaults,
             Map<String, String> startSettings,
             BiFunction<Schema, List<String>, ObjectNames> names) {
-        memory = new SessionMemory(services.execution().memory().heap());
+        claim =
+                new SessionClaim(
+                        services.execution().queue(),
+                        login.role().oid(),
+                        login.client().isMonitored());
+        memory = new SessionMemory(services.execution().memory().heap(), claim);
         notices = new NoticeQueue(memory.state());
         DatabaseDescriptor database = services.schemas().catalog().database(login.database());
         DatabaseLocale locale = database == null ? DatabaseLocale.C : database.locale();
@@ -155,7 +162,10 @@ final class SessionParts implements AutoCloseable {
         cancels = new Cancels(services.env());
         workspaces =
                 new Workspaces(
-                        services.execution().memory(), services.execution().files(), settings);
+                        services.execution().memory(),
+                        services.execution().files(),
+                        settings,
+                        claim);
         named = new NamedStatements(memory);
         cursors = new Cursors(transactions, memory, workspaces);
         transactions.completion().addListener(cursors);
@@ -307,12 +317,18 @@ final class SessionParts implements AutoCloseable {
     }
 
     private <T> T attend(ScopedValue.Carrier bindings, Supplier<T> request) {
+        claim.beginRequest();
         try {
             return transactions.locks().attend(() -> cancels.attend(bindings, request));
         } finally {
             memory.statement().endRequest();
             memory.endStatements();
+            claim.endRequest();
         }
+    }
+
+    SessionClaim claim() {
+        return claim;
     }
 
     SessionMemory memory() {
@@ -376,6 +392,7 @@ final class SessionParts implements AutoCloseable {
     }
 
     private void release() {
+        claim.release();
         transactions.locks().close();
         transactions.channels().close();
         memory.close();

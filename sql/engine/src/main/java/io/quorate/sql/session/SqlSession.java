@@ -148,6 +148,7 @@ public final class SqlSession
                         session,
                         parts.cancels(),
                         transactionTimeout,
+                        parts.claim(),
                         transactions.block()::isInRoutine);
         named = parts.named();
         cursors = parts.cursors();
@@ -187,7 +188,7 @@ public final class SqlSession
                                 parts.slots())
                         : null;
         recorded = new RecordedSession(session);
-        recorder = login.client().isMonitored() ? monitor.open(recorded) : null;
+        recorder = login.client().isMonitored() ? monitor.open(recorded, memory.traces()) : null;
         trace = recorder == null ? new Trace(TraceLevel.ROUND_TRIPS) : recorder.trace();
     }
 
@@ -441,7 +442,8 @@ public final class SqlSession
         Portal portal = dispatcher.portal(handle, parameters);
         return handle.isEmpty() || recorder == null
                 ? portal
-                : new TimedPortal(portal, handle, recorded.currentOrigin(), clock, recorder);
+                : new TimedPortal(
+                        portal, handle, recorded.currentOrigin(), clock, recorder, parts.claim());
     }
 
     // Requests and their ends.
@@ -591,6 +593,7 @@ public final class SqlSession
         session.usage().publish();
         if (!transactions.block().isExplicit()) {
             session.usage().publishCreated();
+            parts.claim().noteTransactionEnd();
         }
         activity.rests(transactions.block().status());
         // A failed block without savepoints has released everything.

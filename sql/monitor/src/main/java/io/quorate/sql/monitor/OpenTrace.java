@@ -2,6 +2,7 @@ package io.quorate.sql.monitor;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Trace;
+import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.trace.Span;
 import io.quorate.common.trace.SpanBuffer;
 import io.quorate.common.trace.Wait;
@@ -28,7 +29,11 @@ final class OpenTrace {
 
     private static final int STATEMENT_CHARS_MAX = 500;
 
+    /// The spans that a trace may have while the node has no memory for traces.
+    private static final int SPANS_MIN = 50;
+
     private final Env env;
+    private final Reservation memory;
     private final Trace trace;
     private final String id;
     private final long startMillis;
@@ -43,8 +48,11 @@ final class OpenTrace {
     private boolean isInStatement;
     private int statements;
     private String query = "";
+    private long stateBytes;
 
-    OpenTrace(Env env, Trace trace) {
+    /// @param memory counts the trace until [#end]
+    OpenTrace(Env env, Trace trace, Reservation memory) {
+        this.memory = memory;
         this.env = env;
         this.trace = trace;
         id =
@@ -65,6 +73,11 @@ final class OpenTrace {
         return statements;
     }
 
+    /// About the memory that the trace takes.
+    long bytes() {
+        return buffer.bytes() + stateBytes;
+    }
+
     boolean hasTraceParent() {
         return !traceParents.isEmpty();
     }
@@ -80,13 +93,19 @@ final class OpenTrace {
     void openStatement(@Nullable TraceParent parent, @Nullable String state) {
         if (!isInStatement) {
             isInStatement = true;
+            // Other threads add spans, so their room is reserved ahead.
+            boolean hasRoom = memory.tryResize(bytes() + buffer.growthBytesMax());
+            buffer.limit(hasRoom ? SpanBuffer.SPANS_MAX : SPANS_MIN);
             trace.openSpan(env);
         }
         if (parent != null) {
             traceParents.putIfAbsent(rootId, parent);
             traceParents.put(trace.spanId(), parent);
-            if (state != null && traceStates.size() < STATES_MAX) {
-                traceStates.put(parent, state);
+            if (state != null
+                    && traceStates.size() < STATES_MAX
+                    && trace.spanId() > 0
+                    && traceStates.put(parent, state) == null) {
+                stateBytes += 2L * state.length();
             }
         }
     }
@@ -107,6 +126,7 @@ final class OpenTrace {
         }
         isInStatement = false;
         trace.closeSpan(env, "statement", text);
+        memory.force(bytes());
     }
 
     /// Marks the statement as failed, or between statements the transaction.
@@ -119,6 +139,7 @@ final class OpenTrace {
         if (isInStatement) {
             isInStatement = false;
             trace.closeSpan(env, "prepare", "");
+            memory.force(bytes());
         }
     }
 
@@ -130,6 +151,7 @@ final class OpenTrace {
         }
         trace.closeSpan(env, "transaction", "");
         trace.recordInto(null);
+        memory.release();
         return buffer.spans();
     }
 

@@ -4,6 +4,8 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.trace.Span;
 import io.quorate.common.trace.TraceLevel;
 import io.quorate.sql.internal.trace.Origin;
@@ -20,6 +22,8 @@ public final class SessionRecorder {
     private final Env env;
     private final StatementMonitor monitor;
     private final Subject session;
+    private final Reservation openTraceMemory;
+    private final Reservation lastTraceMemory;
     private final Trace trace = new Trace(TraceLevel.BREAKDOWN);
 
     // The transaction.
@@ -60,7 +64,9 @@ public final class SessionRecorder {
         boolean isTracing();
     }
 
-    SessionRecorder(Env env, StatementMonitor monitor, Subject session) {
+    SessionRecorder(Env env, StatementMonitor monitor, Subject session, MemoryAccount memory) {
+        openTraceMemory = memory.open("a trace");
+        lastTraceMemory = memory.open("the last trace");
         this.env = env;
         this.monitor = monitor;
         this.session = session;
@@ -236,7 +242,7 @@ public final class SessionRecorder {
         boolean isTracing = session.isTracing();
         TraceParent parent = isTracing || monitor.exportsTraces() ? TraceParent.of(sql) : null;
         if (openTrace == null && (isTracing || (parent != null && parent.isSampled()))) {
-            openTrace = new OpenTrace(env, trace);
+            openTrace = new OpenTrace(env, trace, openTraceMemory);
         }
         if (openTrace != null) {
             openTrace.openStatement(parent, parent == null ? null : TraceParent.stateOf(sql));
@@ -255,6 +261,7 @@ public final class SessionRecorder {
                                 && !ended.hasTraceParent());
         if (owner != null && !isAboutTracing) {
             lastTrace = monitor.publish(ended, spans, owner);
+            lastTraceMemory.force(ended.bytes());
         }
     }
 

@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.metrics.Latency;
 import io.quorate.common.trace.Span;
 import io.quorate.common.trace.Wait;
@@ -85,8 +86,10 @@ public final class StatementMonitor {
     }
 
     /// The recorder of a new session. Close it when that ends.
-    public SessionRecorder open(SessionRecorder.Subject session) {
-        SessionRecorder recorder = new SessionRecorder(env, this, session);
+    ///
+    /// @param memory counts the session's traces
+    public SessionRecorder open(SessionRecorder.Subject session, MemoryAccount memory) {
+        SessionRecorder recorder = new SessionRecorder(env, this, session, memory);
         transactions.open(session.processId(), recorder);
         return recorder;
     }

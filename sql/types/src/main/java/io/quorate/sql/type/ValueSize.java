@@ -36,11 +36,13 @@ public final class ValueSize {
                             ErrorCode.PROGRAM_LIMIT_EXCEEDED, "requested length too large")
                     .withDetail("A value has at most " + CHARACTERS_MAX + " characters or bytes.");
         }
+        StatementMemory.awaitRoomFor(COPIES * length);
         count(COPIES * length);
     }
 
     /// Refuses to make a value of so many elements if there is no memory for them.
     public static void checkElements(long count) {
+        StatementMemory.awaitRoomFor(count * ELEMENT_BYTES);
         count(count * ELEMENT_BYTES);
     }
 

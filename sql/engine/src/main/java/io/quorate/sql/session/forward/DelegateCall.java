@@ -6,6 +6,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
 import io.quorate.common.env.Trace;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.trace.TraceLevel;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.session.forward.ForwardReply.Remains;
@@ -74,6 +75,8 @@ final class DelegateCall {
         long heardNanos = env.clock().nanos();
         long pauseNanos = POLL_INTERVAL_NANOS;
         while (reply.await(env, pauseNanos) == null && !Cancellation.isWanted()) {
+            // The delegate may wait for a lock whose holder waits for memory on this node.
+            StatementMemory.claim().standAside();
             Progress progress = poll(request, false, POLL_TIMEOUT_NANOS);
             if (progress.isRunning()) {
                 relay(progress.notices());

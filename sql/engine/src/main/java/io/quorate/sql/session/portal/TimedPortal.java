@@ -16,6 +16,7 @@ import io.quorate.sql.monitor.SessionRecorder;
 import io.quorate.sql.monitor.StatementKey;
 import io.quorate.sql.monitor.StatementRun;
 import io.quorate.sql.parse.ast.TransactionStatement;
+import io.quorate.sql.session.overload.SessionClaim;
 import io.quorate.sql.session.prepared.StatementHandle;
 import java.util.List;
 import java.util.function.Predicate;
@@ -32,6 +33,7 @@ public final class TimedPortal implements QueryPortal {
     private final boolean controlsTransaction;
     private final Clock clock;
     private final SessionRecorder recorder;
+    private final SessionClaim claim;
 
     // The current execution. That of a COPY has many steps.
     private boolean isExecuting;
@@ -51,7 +53,9 @@ public final class TimedPortal implements QueryPortal {
             StatementHandle handle,
             Origin origin,
             Clock clock,
-            SessionRecorder recorder) {
+            SessionRecorder recorder,
+            SessionClaim claim) {
+        this.claim = claim;
         this.source = source;
         this.handle = handle;
         this.origin = origin;
@@ -122,6 +126,7 @@ public final class TimedPortal implements QueryPortal {
             isExecuting = true;
             preparationNanos = trace.untakenNanos();
             recorder.beginExecution(origin, handle.text(), controlsTransaction, beganNanos);
+            claim.expect(cost == null && !controlsTransaction ? key : null, handle.lastPlan());
         }
         long roundTripsBefore = trace.roundTrips();
         String sqlState = null;
@@ -146,6 +151,7 @@ public final class TimedPortal implements QueryPortal {
             return;
         }
         isExecuting = false;
+        claim.endStatement(sqlState == null);
         Trace trace = recorder.trace();
         StatementRun.Cost last =
                 new StatementRun.Cost(

@@ -3,6 +3,7 @@ package io.quorate.sql.session.prepared;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.common.memory.MemoryClaim;
 import io.quorate.common.memory.StatementMemory;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class SessionMemory implements AutoCloseable {
     private final MemoryAccount running;
     private final MemoryAccount state;
     private final MemoryAccount plans;
+    private final MemoryAccount traces;
     private final StatementMemory statement;
 
     // Looked up by key only.
@@ -37,8 +39,10 @@ public final class SessionMemory implements AutoCloseable {
     /// @param keepsTree whether `required` includes the syntax tree, which cannot be parsed again
     private record Kept(Reservation required, Reservation plan, boolean keepsTree) {}
 
-    public SessionMemory(HeapBudget heap) {
-        running = new MemoryAccount(heap.clients());
+    /// @param claim counts what the running statement and transaction hold
+    public SessionMemory(HeapBudget heap, MemoryClaim claim) {
+        running = new MemoryAccount(heap.clients(), claim);
+        traces = new MemoryAccount(heap.traces());
         state = new MemoryAccount(heap.newSessionState());
         plans = new MemoryAccount(heap.preparedPlans());
         statement = new StatementMemory(running, state);
@@ -57,6 +61,11 @@ public final class SessionMemory implements AutoCloseable {
     /// For what can be made again.
     public MemoryAccount plans() {
         return plans;
+    }
+
+    /// For the open trace and the last one.
+    public MemoryAccount traces() {
+        return traces;
     }
 
     public StatementMemory statement() {
@@ -118,6 +127,7 @@ public final class SessionMemory implements AutoCloseable {
         running.close();
         state.close();
         plans.close();
+        traces.close();
     }
 
     private void keep(

@@ -256,6 +256,11 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         return hasPlan;
     }
 
+    /// The plan for all values, which may be outdated. Null if there is none, or it was dropped.
+    public @Nullable CompiledPlan lastPlan() {
+        return plan;
+    }
+
     public long planBytes() {
         return planBytes;
     }

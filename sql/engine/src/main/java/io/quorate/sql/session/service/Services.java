@@ -16,6 +16,7 @@ import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
+import io.quorate.sql.session.overload.MemoryQueue;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.setting.NodeSettings;
 import io.quorate.sql.system.SystemCatalog;
@@ -44,8 +45,9 @@ public record Services(
     /// Turns syntax trees into plans, and keeps those.
     public record Planning(Binder binder, Planner planner, PlanCache plans) {}
 
-    /// Holds the rows of running plans, and runs their stages on other nodes.
-    public record Execution(NodeMemory memory, TemporaryFiles files, ClusterStages stages) {}
+    /// Holds the rows of running plans, queues large ones, and runs their stages on other nodes.
+    public record Execution(
+            NodeMemory memory, MemoryQueue queue, TemporaryFiles files, ClusterStages stages) {}
 
     /// Connects a session with the other sessions of the cluster.
     public record Coordination(

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.service;
 
+import io.quorate.common.memory.MemoryClaim;
 import io.quorate.sql.exec.spill.FileQuota;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
@@ -18,11 +19,14 @@ public final class Workspaces {
     private final NodeMemory memory;
     private final TemporaryFiles files;
     private final Settings settings;
+    private final MemoryClaim claim;
     private final Deque<Workspace> open = new ArrayDeque<>();
     private final FileQuota fileQuota = new FileQuota(FileQuota.UNLIMITED);
     private @Nullable Workspace shared;
 
-    public Workspaces(NodeMemory memory, TemporaryFiles files, Settings settings) {
+    public Workspaces(
+            NodeMemory memory, TemporaryFiles files, Settings settings, MemoryClaim claim) {
+        this.claim = claim;
         this.memory = memory;
         this.files = files;
         this.settings = settings;
@@ -36,7 +40,8 @@ public final class Workspaces {
                         memory,
                         files,
                         now.workBytes(),
-                        fileQuota.withLimit(now.temporaryFileBytesMax()));
+                        fileQuota.withLimit(now.temporaryFileBytesMax()),
+                        claim);
         open.add(workspace);
         return workspace;
     }

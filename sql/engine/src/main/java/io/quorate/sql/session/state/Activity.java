@@ -8,7 +8,9 @@ import io.quorate.sql.activity.SessionActivity.Encryption;
 import io.quorate.sql.activity.SessionActivity.State;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.parse.source.PasswordText;
+import io.quorate.sql.session.overload.SessionClaim;
 import io.quorate.sql.session.service.Cancels;
 import io.quorate.sql.session.setting.Settings;
 import java.net.InetSocketAddress;
@@ -29,6 +31,7 @@ public final class Activity {
     private final Settings settings;
     private final Cancels cancels;
     private final TransactionTimeout transactionTimeout;
+    private final SessionClaim claim;
     private final BooleanSupplier isInRoutine;
     private final long startNanos;
     private volatile Moment moment;
@@ -49,7 +52,9 @@ public final class Activity {
             SessionScope session,
             Cancels cancels,
             TransactionTimeout transactionTimeout,
+            SessionClaim claim,
             BooleanSupplier isInRoutine) {
+        this.claim = claim;
         this.isInRoutine = isInRoutine;
         this.session = session;
         settings = session.settings();
@@ -61,12 +66,14 @@ public final class Activity {
         moment = new Moment(State.IDLE, startNanos, null, null, "", application());
     }
 
-    /// A statement begins to run, or goes on. Those of a routine count as part of the client's.
+    /// A statement begins to run, or goes on. It may wait for memory first. Those of a routine count as part of the client's.
     public void runs(String text) {
         if (!isInRoutine.getAsBoolean()) {
             Demotion.reset();
             startTimeout();
             receives(text);
+            SessionLocks locks = session.transactions().locks();
+            claim.beginStatement(locks.mark() > 0 || locks.holdsAdvisoryLocks());
         }
     }
 
@@ -151,7 +158,8 @@ public final class Activity {
                 false,
                 tls == null
                         ? Encryption.NONE
-                        : new Encryption(tls.getProtocol(), tls.getCipherSuite()));
+                        : new Encryption(tls.getProtocol(), tls.getCipherSuite()),
+                claim.isWaiting());
     }
 
     private static long micros(@Nullable Long nanos, long nowNanos, long nowMicros) {

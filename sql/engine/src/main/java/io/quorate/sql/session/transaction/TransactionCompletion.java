@@ -2,6 +2,7 @@ package io.quorate.sql.session.transaction;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -153,7 +154,12 @@ public final class TransactionCompletion {
         locks.id().end();
     }
 
+    /// Commits without waiting for memory, since readers of the rows wait for the commit.
     private void commitWithNotifications(InternalTransaction open) {
+        StatementMemory.claim().withoutWaiting(() -> commitAndNotify(open));
+    }
+
+    private void commitAndNotify(InternalTransaction open) {
         boolean writes = open.hasWrites() || !captured.isEmpty();
         if (writes && block.isExplicit()) {
             client.beforeCommit();

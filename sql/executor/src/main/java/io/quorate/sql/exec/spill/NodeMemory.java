@@ -44,6 +44,12 @@ public final class NodeMemory {
         return spillableBytesMax / 2;
     }
 
+    /// What the claims of large transactions may add up to. Beside them, one query still finds the
+    /// most that it may hold of what cannot go to disk.
+    public long claimBytesMax() {
+        return fixedBytesMax - queryBytesMax(false);
+    }
+
     /// What searches of vector indexes share, beside the two parts.
     public VectorCache vectorCache() {
         return vectorCache;

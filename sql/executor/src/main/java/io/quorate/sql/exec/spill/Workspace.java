@@ -2,6 +2,7 @@ package io.quorate.sql.exec.spill;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryClaim;
 import io.quorate.sql.exec.nearest.VectorCache;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,10 @@ import java.util.List;
 public final class Workspace implements AutoCloseable {
     private static final int FLOOR_PARTS = 32;
 
-    /// Memory is taken from the query in such parts of its quota, not byte by byte.
+    /// Memory is taken from the query in growing grants of up to such a part of its quota, not byte by byte.
     private static final int GRANT_PARTS = 256;
+
+    private static final long FIRST_GRANT_BYTES = 16 << 10;
 
     private static final int BLOCK_PARTS = 2048;
     private static final int BLOCK_BYTES_MIN = 1024;
@@ -31,6 +34,7 @@ public final class Workspace implements AutoCloseable {
     private final TemporaryFiles files;
     private final long quotaBytes;
     private final FileQuota fileQuota;
+    private final MemoryClaim claim;
     private final long spillableBytesMax;
     private final long fixedBytesMax;
 
@@ -40,6 +44,7 @@ public final class Workspace implements AutoCloseable {
     private final List<Runnable> closers = new ArrayList<>(0);
     private long spillableBytes;
     private long fixedBytes;
+    private long claimedBytes;
 
     /// Without a limit on its files.
     public Workspace(NodeMemory node, TemporaryFiles files, long quotaBytes) {
@@ -48,6 +53,17 @@ public final class Workspace implements AutoCloseable {
 
     /// @param quotaBytes `work_mem`
     public Workspace(NodeMemory node, TemporaryFiles files, long quotaBytes, FileQuota fileQuota) {
+        this(node, files, quotaBytes, fileQuota, MemoryClaim.NONE);
+    }
+
+    /// @param claim of the query's transaction, which can make a grant wait
+    public Workspace(
+            NodeMemory node,
+            TemporaryFiles files,
+            long quotaBytes,
+            FileQuota fileQuota,
+            MemoryClaim claim) {
+        this.claim = claim;
         this.fileQuota = fileQuota;
         this.node = node;
         this.files = files;
@@ -93,14 +109,14 @@ public final class Workspace implements AutoCloseable {
     /// @return the bytes granted; 0 for no
     long tryGrant(Account account, long bytes) {
         if (!account.isSpillable()) {
-            boolean fits =
-                    fixedBytes + bytes <= fixedBytesMax && node.tryTake(bytes, fixedBytes, false);
-            return fits ? grantedFixed(bytes) : 0;
+            boolean fits = fixedBytes + bytes <= fixedBytesMax;
+            return fits && tryTake(bytes, false) ? grantedFixed(bytes) : 0;
         }
-        long generous = Math.max(bytes, spillableBytesMax / GRANT_PARTS);
+        long doubling = Math.max(FIRST_GRANT_BYTES, account.grantedBytes());
+        long generous = Math.max(bytes, Math.min(doubling, spillableBytesMax / GRANT_PARTS));
         for (long wanted : new long[] {generous, bytes}) {
             boolean fits = spillableBytes + wanted <= spillableBytesMax;
-            if (fits && node.tryTake(wanted, spillableBytes, true)) {
+            if (fits && tryTake(wanted, true)) {
                 return granted(wanted);
             }
         }
@@ -110,14 +126,33 @@ public final class Workspace implements AutoCloseable {
         return 0;
     }
 
+    /// Waits for the claim, and then takes the bytes if the node has them.
+    private boolean tryTake(long bytes, boolean isSpillable) {
+        claim.awaitRoom(isSpillable ? claimOf(bytes, 0) : claimOf(0, bytes));
+        return node.tryTake(bytes, isSpillable ? spillableBytes : fixedBytes, isSpillable);
+    }
+
+    /// Rows that can go to disk count half: when their part of the node is full, no query fails.
+    private static long claimOf(long spillable, long fixed) {
+        return spillable / 2 + fixed;
+    }
+
+    private void updateClaim() {
+        long bytes = claimOf(spillableBytes, fixedBytes);
+        claim.add(bytes - claimedBytes);
+        claimedBytes = bytes;
+    }
+
     /// Grants what a step needs to get on at all, unless the total memory limit is reached (53200).
     long grant(long bytes) {
+        claim.awaitRoom(claimOf(bytes, 0));
         node.take(bytes, spillableBytes);
         return granted(bytes);
     }
 
     private long granted(long bytes) {
         spillableBytes += bytes;
+        updateClaim();
         files.noteHeld(spillableBytes + fixedBytes);
         return bytes;
     }
@@ -138,7 +173,7 @@ public final class Workspace implements AutoCloseable {
                                     ? "Ask for fewer rows at once, or give the node more memory."
                                     : "Ask for fewer rows at once, or increase work_mem.");
         }
-        if (!node.tryTake(bytes, fixedBytes, false)) {
+        if (!tryTake(bytes, false)) {
             throw new QuorateException(
                             ErrorCode.OUT_OF_MEMORY,
                             "the node's memory for queries is used up by those that run now")
@@ -149,6 +184,7 @@ public final class Workspace implements AutoCloseable {
 
     private long grantedFixed(long bytes) {
         fixedBytes += bytes;
+        updateClaim();
         files.noteHeld(spillableBytes + fixedBytes);
         return bytes;
     }
@@ -160,6 +196,7 @@ public final class Workspace implements AutoCloseable {
         } else {
             fixedBytes -= bytes;
         }
+        updateClaim();
     }
 
     /// Forgets an account, unless [#close] has removed it already.

@@ -207,7 +207,9 @@ public final class ClusterFamily {
             if (session.queryMicros() != 0) {
                 row.set("query_start", session.queryMicros());
             }
-            if (session.state() != SessionActivity.State.ACTIVE) {
+            if (session.isQueued()) {
+                row.set("wait_event_type", "IPC").set("wait_event", "MemoryQueue");
+            } else if (session.state() != SessionActivity.State.ACTIVE) {
                 row.set("wait_event_type", "Client").set("wait_event", "ClientRead");
             } else if (lockWaits.containsKey(session.processId())) {
                 row.set("wait_event_type", "Lock")
