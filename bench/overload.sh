@@ -24,7 +24,7 @@ echo "select body from doc order by body offset 1499;" >"$work/sort.sql"
 echo "select count(*) from (select body from doc group by body) groups;" >"$work/aggregate.sql"
 cat >"$work/write.sql" <<'S'
 \set batch random(1, 1000000000000000)
-insert into wide select :batch, id, body from doc where id <= 100;
+insert into wide select cast(:batch as bigint), id, body from doc where id <= 100;
 S
 cat >"$work/point.sql" <<'S'
 \set id random(1, 1500)
