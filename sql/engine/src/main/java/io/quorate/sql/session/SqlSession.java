@@ -154,6 +154,7 @@ public final class SqlSession
                         session,
                         parts.cancels(),
                         transactionTimeout,
+                        parts.claim(),
                         transactions.block()::isInRoutine);
         named = parts.named();
         audit =
@@ -196,7 +197,7 @@ public final class SqlSession
                                 parts.slots())
                         : null;
         recorded = new RecordedSession(session);
-        recorder = login.client().isMonitored() ? monitor.open(recorded) : null;
+        recorder = login.client().isMonitored() ? monitor.open(recorded, memory.traces()) : null;
         trace = recorder == null ? new Trace(TraceLevel.ROUND_TRIPS) : recorder.trace();
     }
 
@@ -492,7 +493,7 @@ public final class SqlSession
                 handle.isEmpty() || recorder == null
                         ? portal
                         : new TimedPortal(
-                                portal, handle, recorded.currentOrigin(), clock, recorder),
+                                portal, handle, recorded.currentOrigin(), clock, recorder, parts.claim()),
                 handle);
     }
 
@@ -644,6 +645,7 @@ public final class SqlSession
         session.usage().publish();
         if (!transactions.block().isExplicit()) {
             session.usage().publishCreated();
+            parts.claim().noteTransactionEnd();
         }
         activity.rests(transactions.block().status());
         audit.endStatements();
