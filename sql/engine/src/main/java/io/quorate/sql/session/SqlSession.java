@@ -493,7 +493,12 @@ public final class SqlSession
                 handle.isEmpty() || recorder == null
                         ? portal
                         : new TimedPortal(
-                                portal, handle, recorded.currentOrigin(), clock, recorder, parts.claim()),
+                                portal,
+                                handle,
+                                recorded.currentOrigin(),
+                                clock,
+                                recorder,
+                                parts.claim()),
                 handle);
     }
 
