@@ -5,7 +5,7 @@ import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
-import io.quorate.sql.internal.InternalClient;
+import io.quorate.sql.internal.login.InternalClient;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

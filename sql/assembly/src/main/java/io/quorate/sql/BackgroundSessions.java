@@ -15,7 +15,7 @@ import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
-import io.quorate.sql.internal.InternalClient;
+import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.type.datetime.DateTimes;

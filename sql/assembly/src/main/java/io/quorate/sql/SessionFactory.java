@@ -4,7 +4,7 @@ import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
-import io.quorate.sql.internal.InternalClient;
+import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.session.SubscriberSession;
 import io.quorate.sql.session.forward.ForwardingNode;

@@ -19,7 +19,7 @@ import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.internal.DrainWire;
-import io.quorate.sql.internal.InternalClient;
+import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;

@@ -7,7 +7,7 @@ import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.internal.InternalClient;
+import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
 import java.util.List;

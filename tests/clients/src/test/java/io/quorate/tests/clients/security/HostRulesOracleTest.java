@@ -11,6 +11,7 @@ import io.quorate.server.security.NodeCertificates;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.testing.LongTier;
 import io.quorate.testing.Prerequisite;
+import io.quorate.testing.Seeds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -44,7 +45,7 @@ import org.postgresql.util.ServerErrorMessage;
 @LongTier
 @Timeout(900)
 final class HostRulesOracleTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
+    private static final long SEED = Seeds.single(1);
     private static final int TABLES = 16;
     private static final int ATTEMPTS_PER_TABLE = 7;
 

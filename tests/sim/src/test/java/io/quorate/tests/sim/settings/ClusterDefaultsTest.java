@@ -6,7 +6,7 @@ import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.internal.DrainWire;
-import io.quorate.sql.internal.InternalClient;
+import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.internal.replication.DefaultTimeZone;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario;

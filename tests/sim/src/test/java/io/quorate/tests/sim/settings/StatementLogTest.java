@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.quorate.common.env.Promise;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Client;
-import io.quorate.sql.internal.InternalClient;
+import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.util.List;

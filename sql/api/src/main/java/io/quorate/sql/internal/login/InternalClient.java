@@ -1,4 +1,4 @@
-package io.quorate.sql.internal;
+package io.quorate.sql.internal.login;
 
 import io.quorate.sql.api.Client;
 import java.net.InetSocketAddress;

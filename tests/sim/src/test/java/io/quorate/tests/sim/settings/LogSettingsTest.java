@@ -1,4 +1,4 @@
-package io.quorate.tests.sim.nodes;
+package io.quorate.tests.sim.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
