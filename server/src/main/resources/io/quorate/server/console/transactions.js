@@ -24,7 +24,7 @@ function waitTree(waits, sessions) {
     const session = sessions.get(pid) ?? {};
     const wait = waits.get(pid);
     const waiters = [...waits.values()].filter(each => !placed.has(each.pid) && each.blockers.includes(pid));
-    waiters.forEach(each => placed.add(each.pid));
+    for (const each of waiters) placed.add(each.pid);
     const what = wait
       ? `waits for ${lockName(wait)}, blocked by ${wait.blockers.join(', ') || 'a transaction that is ending'}`
       : 'holds the lock';

@@ -119,7 +119,7 @@ public final class CatalogPlacement {
             ByteSlice start = storage.keys().start();
             if (end != null && end.compareTo(start) < 0) {
                 borders.put(end, ruleBetween(previous, storage.rule()));
-                vacant.add(new KeySpan(end, start));
+                vacant.add(new KeySpan(/* start= */ end, /* end= */ start));
             }
             borders.put(start, storage.rule());
             previous = storage.rule();

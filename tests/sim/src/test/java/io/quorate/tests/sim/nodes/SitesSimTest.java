@@ -222,8 +222,9 @@ final class SitesSimTest {
         /// The nodes with a replica of a table or its indexes.
         private List<Integer> holdersOf(String table) {
             String holders =
-                    "SELECT DISTINCT unnest(replicas) FROM quorate_internal.table_regions WHERE table_name = '%s' ORDER BY 1";
-            return sql(gateway, holders.formatted(table)).lines().map(Integer::valueOf).toList();
+                    "SELECT DISTINCT unnest(replicas) FROM quorate_internal.table_regions WHERE table_name = '%s' ORDER BY 1"
+                            .formatted(table);
+            return sql(gateway, holders).lines().map(Integer::valueOf).toList();
         }
 
         private static List<Integer> nodesIn(String site) {
