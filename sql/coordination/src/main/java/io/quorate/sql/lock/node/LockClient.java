@@ -40,6 +40,9 @@ public final class LockClient {
     /// As long as a statement waits for the oracle.
     private static final long PATIENCE_NANOS = 10_000 * NANOS_PER_MILLI;
 
+    /// The wait for a lease while the host answers, but too late to rely on, as under overload.
+    private static final long BUSY_PATIENCE_NANOS = 60_000 * NANOS_PER_MILLI;
+
     /// How long a cancelled statement waits for its release to reach the host.
     private static final long HURRIED_NANOS = 10 * NANOS_PER_MILLI;
 
@@ -222,11 +225,15 @@ public final class LockClient {
     public void poll(long waitingSinceNanos) {
         flush();
         Cancellation.check();
-        long now = env.clock().nanos();
-        if (Math.min(now - waitingSinceNanos, now - answeredNanos)
-                > Slack.stretch(env, PATIENCE_NANOS)) {
+        if (isHostSilent(waitingSinceNanos)) {
             throw unreachable();
         }
+    }
+
+    private boolean isHostSilent(long waitingSinceNanos) {
+        long now = env.clock().nanos();
+        return Math.min(now - waitingSinceNanos, now - answeredNanos)
+                > Slack.stretch(env, PATIENCE_NANOS);
     }
 
     /// Releases or withdraws claims. If the host knows them it is told before this returns, so that the next request
@@ -286,7 +293,8 @@ public final class LockClient {
 
     private void retry(long sinceNanos, int attempt) {
         Cancellation.check();
-        if (env.clock().nanos() - sinceNanos > Slack.stretch(env, PATIENCE_NANOS)) {
+        if (isHostSilent(sinceNanos)
+                || env.clock().nanos() - sinceNanos > Slack.stretch(env, BUSY_PATIENCE_NANOS)) {
             throw unreachable();
         }
         // Being revoked, joining and reporting follow each other without a pause.
