@@ -61,6 +61,8 @@ run() { # clients seconds
   for pid in "${loads[@]}"; do
     wait "$pid" || { tail -n 5 "$work"/load?.log "$q_folder"/q?.log >&2; return 1; }
   done
+  # pgbench only counts serialization failures and deadlocks, and exits with 0.
+  if grep '^number of failed transactions: [1-9]' "$work"/load?.log >&2; then return 1; fi
   awk -v began="$began" -v ended="$(date +%s.%N)" \
     '/^number of transactions actually processed/ { sum += $NF } END { printf "%.1f\n", sum / (ended - began) }' "$work"/load?.log
 }
