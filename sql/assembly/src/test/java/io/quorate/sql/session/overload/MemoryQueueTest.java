@@ -151,17 +151,30 @@ class MemoryQueueTest {
     }
 
     @Test
-    void aStatementThatWasLargeWaitsBeforeItBegins() {
+    void runsOfALargeStatementBeginBesideItUntilTheBudgetIsClaimed() {
         StatementKey key = new StatementKey(1, 1, 7);
-        Client first = new Client("first", 1);
-        first.claim.expect(key, null);
-        first.grow(100 * MB);
-        Client second = new Client("second", 1);
-        second.claim.expect(key, null);
-        second.run(claim -> claim.beginStatement(false));
-        assertThat(admitted).containsExactly("first");
+        Client large = new Client("large", 1);
+        large.claim.expect(key, null);
+        large.grow(100 * MB);
+        List<Client> runs = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            Client next = new Client("r" + i, 1);
+            next.claim.expect(key, null);
+            runs.add(next.run(claim -> claim.beginStatement(false)));
+        }
+        assertThat(admitted).containsExactly("large", "r0", "r1", "r2");
+        runs.getFirst().end();
+        assertThat(admitted).endsWith("r3");
+    }
+
+    @Test
+    void theSmallerClaimsOfARoleDoNotCostItsLargeOneTheTurn() {
+        Client first = new Client("first", 1).grow(100 * MB);
+        new Client("large", 2).grow(100 * MB);
+        new Client("next", 1).grow(100 * MB);
+        new Client("medium", 2).grow(MB).end();
         first.end();
-        assertThat(admitted).containsExactly("first", "second");
+        assertThat(admitted).containsExactly("first", "medium", "large");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.overload;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
@@ -13,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
@@ -59,6 +61,10 @@ public final class MemoryQueue {
     /// The requests by role, with the role whose turn is next in front. A session has at most one.
     /// Guarded by this, as are all fields below.
     private final SequencedMap<Long, NavigableSet<Request>> waiting = new LinkedHashMap<>();
+
+    /// The same roles, in the order of their turns to become unlimited. With one order for both, a
+    /// role's smaller claims could keep its large one waiting forever.
+    private final SequencedSet<Long> unlimitedTurns = new LinkedHashSet<>();
 
     /// The tickets that have a claim, and the unlimited one.
     private final Set<Ticket> holders = new LinkedHashSet<>();
@@ -230,6 +236,7 @@ public final class MemoryQueue {
         ticket.request = request;
         pausedBytes += ticket.claimedBytes;
         waiting.computeIfAbsent(ticket.role, _ -> new TreeSet<>(OLDEST_FIRST)).add(request);
+        unlimitedTurns.add(ticket.role);
         if (!fits(request, claimedBytes)) {
             setAsideStalled();
         }
@@ -255,6 +262,9 @@ public final class MemoryQueue {
                     ofRole.remove(request);
                     return ofRole.isEmpty() ? null : ofRole;
                 });
+        if (!waiting.containsKey(ticket.role)) {
+            unlimitedTurns.remove(ticket.role);
+        }
     }
 
     private void dispatch() {
@@ -266,9 +276,12 @@ public final class MemoryQueue {
     /// Returns the request to grant now, or null if all have to wait. A request is passed only if
     /// the running holders could not make room for it, so that it waits to become unlimited.
     private @Nullable Request next() {
+        if (unlimited == null && !unlimitedTurns.isEmpty()) {
+            return Check.present(waiting.get(unlimitedTurns.getFirst()), "the role waits").first();
+        }
         for (NavigableSet<Request> ofRole : waiting.values()) {
             for (Request request : ofRole) {
-                if (unlimited == null || fits(request, claimedBytes)) {
+                if (fits(request, claimedBytes)) {
                     return request;
                 }
                 if (fits(request, pausedBytes)) {
@@ -291,6 +304,9 @@ public final class MemoryQueue {
         NavigableSet<Request> others = waiting.get(ticket.role);
         if (others != null) {
             waiting.putLast(ticket.role, others);
+            if (!fits) {
+                unlimitedTurns.addLast(ticket.role);
+            }
         }
         holders.add(ticket);
         setClaim(ticket, fits ? request.bytes() : 0);

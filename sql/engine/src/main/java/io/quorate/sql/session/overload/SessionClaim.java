@@ -22,6 +22,10 @@ public final class SessionClaim implements MemoryClaim {
     /// The claim of a statement whose size is unknown, unless that is over 1/32 of the budget.
     private static final long UNKNOWN_BYTES = 2 << 20;
 
+    /// A statement claims at most such a part of the budget before it begins. Its next run may be
+    /// small, and must not wait for a large run to end.
+    private static final int EXPECTED_PARTS = 5;
+
     private static final long GROWTH_BYTES_MIN = 256 << 10;
 
     private final MemoryQueue queue;
@@ -131,7 +135,8 @@ public final class SessionClaim implements MemoryClaim {
         isStarting = false;
         Long known = queue.sizes().bytesOf(statement);
         if (known != null && known > 0) {
-            claim(startBytes + known, known / 8);
+            long expected = Math.min(known, queue.budgetBytes() / EXPECTED_PARTS);
+            claim(startBytes + expected, expected / 8);
         } else if (known == null && !holdsLocks && plan != null && mayBeLarge(plan)) {
             claim(startBytes + Math.min(UNKNOWN_BYTES, queue.budgetBytes() / 32), 0);
         }
