@@ -10,6 +10,8 @@ import io.quorate.raftstore.internal.health.HealthReport.Loss;
 import io.quorate.raftstore.internal.health.HealthReport.Survival;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,13 @@ public final class HealthJudgement {
     /// The members that cannot take part in a commit.
     private final Set<NodeId> out = new HashSet<>();
 
+    /// The groups that cannot commit even if no member is out.
+    private int stoppedAnyway;
+
+    /// The other sets, under each voter that is up to date. A loss is judged by its nodes' sets
+    /// alone, since a large cluster has nearly as many sets as regions.
+    private final Map<NodeId, List<ReplicaSet>> setsByVoter = new HashMap<>();
+
     public HealthJudgement(HealthFacts facts) {
         this.facts = facts;
         for (Member member : facts.members()) {
@@ -46,11 +55,22 @@ public final class HealthJudgement {
                 out.add(member.id());
             }
         }
+        sets.forEach(this::index);
         // Nobody reports a group whose replicas are all on silent nodes.
         knowsAllGroups =
                 !sets.isEmpty()
                         && ids(member -> member.led() == null).isEmpty()
                         && ids(member -> !member.state().isAnswering()).size() < REPLICAS;
+    }
+
+    private void index(ReplicaSet set) {
+        if (canCommit(set, Set.of())) {
+            for (NodeId voter : set.upToDate()) {
+                setsByVoter.computeIfAbsent(voter, _ -> new ArrayList<>()).add(set);
+            }
+        } else {
+            stoppedAnyway += set.groups();
+        }
     }
 
     public HealthReport report() {
@@ -77,10 +97,14 @@ public final class HealthJudgement {
     }
 
     public Level level() {
-        if (facts.hasCommitFailed() || unavailable() > 0 || lacksMajority()) {
+        if (isUnavailable()) {
             return Level.UNAVAILABLE;
         }
         return underReplicated() > 0 || !reasons().isEmpty() ? Level.DEGRADED : Level.HEALTHY;
+    }
+
+    private boolean isUnavailable() {
+        return facts.hasCommitFailed() || unavailable() > 0 || lacksMajority();
     }
 
     /// Whether at least half of the members are stalled or do not answer.
@@ -92,7 +116,7 @@ public final class HealthJudgement {
     /// is then slow, and will end.
     public boolean keepsMajorities() {
         Set<NodeId> failed = Set.copyOf(ids(HealthJudgement::hasFailed));
-        return level() != Level.UNAVAILABLE && survivalWithout(failed) == Survival.SURVIVED;
+        return !isUnavailable() && survivalWithout(failed) == Survival.SURVIVED;
     }
 
     public int live() {
@@ -176,11 +200,11 @@ public final class HealthJudgement {
     }
 
     private Survival survivalOfLosing(List<NodeId> lost) {
-        return level() == Level.UNAVAILABLE ? Survival.NOT_SURVIVED : survivalWithout(outAnd(lost));
+        return isUnavailable() ? Survival.NOT_SURVIVED : survivalWithout(outAnd(lost));
     }
 
     private String consequenceOfLosing(List<NodeId> lost) {
-        if (level() == Level.UNAVAILABLE) {
+        if (isUnavailable()) {
             return "the cluster is already unavailable";
         }
         Set<NodeId> gone = outAnd(lost);
@@ -222,10 +246,17 @@ public final class HealthJudgement {
 
     /// Counts the described groups that cannot commit without these nodes.
     private int stoppedWithout(Set<NodeId> gone) {
-        return sets.stream()
-                .filter(set -> !canCommit(set, gone))
-                .mapToInt(ReplicaSet::groups)
-                .sum();
+        int stopped = stoppedAnyway;
+        Set<NodeId> counted = new HashSet<>();
+        for (NodeId node : gone) {
+            for (ReplicaSet set : setsByVoter.getOrDefault(node, List.of())) {
+                if (Collections.disjoint(counted, set.upToDate()) && !canCommit(set, gone)) {
+                    stopped += set.groups();
+                }
+            }
+            counted.add(node);
+        }
+        return stopped;
     }
 
     private boolean canCommit(ReplicaSet set, Set<NodeId> gone) {
