@@ -20,8 +20,10 @@ import io.quorate.raftstore.placement.scheduler.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,10 @@ final class Coordinator {
     private final RegionPlacement regions;
     private final Consumer<NodeId> drained;
     private final TreeMap<NodeId, Integer> drainedRounds = new TreeMap<>();
+
+    /// The rounds for which each node has been stopping, as a drained node is until it restarts.
+    private final TreeMap<NodeId, Long> stoppingRounds = new TreeMap<>();
+
     private Home home;
     private long rounds;
     private long plannedRound;
@@ -69,7 +75,10 @@ final class Coordinator {
 
     /// What a plan depends on, as far as that is known without reports.
     private record Inputs(
-            List<NodeInputs> nodes, @Nullable PlacementRules rules, Home.@Nullable Goal goal) {}
+            List<NodeInputs> nodes,
+            Set<NodeId> overdue,
+            @Nullable PlacementRules rules,
+            Home.@Nullable Goal goal) {}
 
     /// @param isIdleGuest whether it is not the home, and leads groups that are all idle
     private record NodeInputs(
@@ -115,6 +124,7 @@ final class Coordinator {
         home = new Home(env.node());
         settled = null;
         quietSpreads = 0;
+        stoppingRounds.clear();
     }
 
     void round(Roster roster) {
@@ -126,6 +136,7 @@ final class Coordinator {
                         roster.nodes().values().stream()
                                 .map(node -> NodeInputs.of(node, goal))
                                 .toList(),
+                        findOverdue(roster),
                         rules,
                         goal);
         boolean maySpread = rounds % ROUNDS_PER_SPREAD == 0;
@@ -142,6 +153,21 @@ final class Coordinator {
         }
     }
 
+    /// Counts a round for each node that is stopping, and returns those that are [overdue][ClusterState#overdue].
+    private Set<NodeId> findOverdue(Roster roster) {
+        stoppingRounds.keySet().removeIf(node -> !roster.sightOf(node).stats().isStopping());
+        Set<NodeId> overdue = new TreeSet<>();
+        roster.nodes()
+                .forEach((id, node) -> {
+                    if (node.stats().isStopping()
+                            && stoppingRounds.merge(id, 1L, Long::sum) * config.lookMillis()
+                                    >= config.goneMillis()) {
+                        overdue.add(id);
+                    }
+                });
+        return overdue;
+    }
+
     private void plan(Roster roster, Inputs inputs, boolean maySpread) {
         plans.increment();
         TreeMap<NodeId, Boolean> live = new TreeMap<>();
@@ -154,6 +180,7 @@ final class Coordinator {
         ClusterState state =
                 new ClusterState(
                         roster,
+                        inputs.overdue(),
                         callAll(PlacementWire.REPORT, live),
                         config,
                         inputs.rules(),

@@ -13,11 +13,13 @@ import io.quorate.raftstore.placement.report.StoreReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that the [Scheduler] decides by.
 ///
+/// @param overdue the nodes that have been stopping for as long as makes a silent node dead; no repair waits for them
 /// @param reports of the nodes that answered
 /// @param rules null while they are unknown; then groups keep their size and zones, and nothing moves for capacity or balance
 /// @param goal null if leaders stay where they are
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isBalanced whether spreading has come to rest although nodes are still short of capacity
 public record ClusterState(
         Roster roster,
+        Set<NodeId> overdue,
         List<StoreReport> reports,
         PlacementConfig config,
         @Nullable PlacementRules rules,

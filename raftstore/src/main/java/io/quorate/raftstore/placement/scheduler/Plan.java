@@ -182,7 +182,7 @@ final class Plan {
     private StoreTally store(NodeId node) {
         StoreTally store = stores.get(node);
         if (store == null) {
-            store = new StoreTally(state.roster(), node);
+            store = new StoreTally(state, node);
             stores.put(node, store);
         }
         return store;

@@ -61,7 +61,8 @@ final class StoreTally {
     /// Those of them that have load.
     int loadedTransfers;
 
-    StoreTally(Roster roster, NodeId node) {
+    StoreTally(ClusterState state, NodeId node) {
+        Roster roster = state.roster();
         Roster.Sight sight = roster.sightOf(node);
         id = sight.record().id();
         zone = sight.record().zone();
@@ -69,7 +70,10 @@ final class StoreTally {
         isDead = sight.liveness() == Liveness.DEAD;
         isDraining = sight.record().state() == NodeRecord.State.DECOMMISSIONING;
         isUsable = sight.isUsable();
-        isAway = !isDead && (!isLive || sight.stats().isStopping());
+        isAway =
+                !isDead
+                        && (!isLive
+                                || (sight.stats().isStopping() && !state.overdue().contains(node)));
         mayLead = roster.mayLead(sight);
         hasSpareRoom = sight.stats().hasSpareRoom();
         isSteady = sight.isSteady();

@@ -426,6 +426,7 @@ final class ModelCluster {
         lastHome = goal == null ? lastHome : goal.home();
         return new ClusterState(
                 new Roster(nodes),
+                Set.of(),
                 List.copyOf(reports.values()),
                 PlacementConfig.STANDARD,
                 rules,

@@ -23,6 +23,7 @@ import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.StoreReport;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -270,6 +271,7 @@ class SchedulerTest {
             @Nullable PlacementRules rules, String nodes, StoreReport... reports) {
         return new ClusterState(
                 roster(nodes),
+                Set.of(),
                 List.of(reports),
                 PlacementConfig.STANDARD,
                 rules,

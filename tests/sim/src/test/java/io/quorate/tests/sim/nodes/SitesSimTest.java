@@ -47,6 +47,17 @@ final class SitesSimTest {
                 });
     }
 
+    @Test
+    void aRepairWaitsForADrainedNodeNoLongerThanForOneThatIsDown() {
+        Sites sites = new Sites(1);
+        try {
+            sites.start();
+            sites.loseNodeBesideDrainedSpare();
+        } finally {
+            sites.close();
+        }
+    }
+
     private static final class Sites extends SqlOnNodes {
         private final SimRandom random = world.random("sites");
         private final Set<Integer> lost = new TreeSet<>();
@@ -108,6 +119,21 @@ final class SitesSimTest {
             assertThat(sql(gateway, "SELECT count(*) FROM eu")).isEqualTo("300");
             assertThat(sql(gateway, "ALTER NODE " + holdersOf("eu").getFirst() + " DECOMMISSION"))
                     .contains("55000", "need 3 live nodes there, and 2 would remain");
+        }
+
+        void loseNodeBesideDrainedSpare() {
+            List<Integer> holders = holdersOf("eu");
+            List<Integer> spares = new ArrayList<>(nodesIn("eu"));
+            spares.removeAll(holders);
+            int node = holders.getLast();
+            kill(node);
+            runConfined(Duration.ofSeconds(6));
+            Cluster.Node spare = cluster.node(new NodeId(spares.getFirst()));
+            world.run(spare.env(), () -> spare.raft().resign(1_000_000_000L));
+            runConfined(Duration.ofSeconds(7));
+
+            confined.remove("eu");
+            await("another site holds the third replica", () -> !holdersOf("eu").contains(node));
         }
 
         void loseNodeWithoutSpare() {
