@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -115,17 +116,20 @@ public final class PlacementRules {
     /// Describes the first rule that a group with these replicas [breaks][PlacementRule#violationBy]; null if it meets all.
     ///
     /// @param keys null for the oracle
+    /// @param counts selects the rules to check
     public @Nullable String violationBy(
-            @Nullable KeySpan keys, List<NodeId> holders, ClusterMap map) {
-        if (keys == null) {
-            return ruleOf(null).violationBy(holders, map);
+            @Nullable KeySpan keys,
+            List<NodeId> holders,
+            ClusterMap map,
+            Predicate<PlacementRule> counts) {
+        if (keys != null && isVacant(keys)) {
+            return null;
         }
-        return isVacant(keys)
-                ? null
-                : rulesOf(keys)
-                        .flatMap(rule -> Stream.ofNullable(rule.violationBy(holders, map)))
-                        .findFirst()
-                        .orElse(null);
+        return (keys == null ? Stream.of(ruleOf(null)) : rulesOf(keys))
+                .filter(counts)
+                .flatMap(rule -> Stream.ofNullable(rule.violationBy(holders, map)))
+                .findFirst()
+                .orElse(null);
     }
 
     private Stream<PlacementRule> rulesOf(KeySpan keys) {

@@ -20,6 +20,7 @@ import io.quorate.raftstore.health.HealthMonitor;
 import io.quorate.raftstore.health.Heartbeats;
 import io.quorate.raftstore.internal.ClusterHealth.Fault;
 import io.quorate.raftstore.internal.NodeHealth;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.RegionPlacement;
 import io.quorate.raftstore.placement.report.Greeting;
@@ -162,7 +163,7 @@ public final class PlacementLoop {
                         config,
                         this::nodes,
                         () -> usage,
-                        this::unmetRules);
+                        this::unmetZoneRules);
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
         env.metrics().gauge("quorate_raftstore_voting_replicas_count", this::countVoting);
@@ -205,10 +206,18 @@ public final class PlacementLoop {
 
     /// As [io.quorate.raftstore.RaftStore#unmetRules].
     public Map<GroupId, String> unmetRules() {
+        return unmetRules(rule -> rule.isConfined() || rule.replicas() > 0);
+    }
+
+    /// Returns the unmet rules that make the cluster degraded. A cluster that only has fewer nodes
+    /// than `replicas` asks for, as after a restore, is healthy.
+    private Map<GroupId, String> unmetZoneRules() {
+        return unmetRules(PlacementRule::isConfined);
+    }
+
+    private Map<GroupId, String> unmetRules(Predicate<PlacementRule> counts) {
         PlacementRules rules = regions.rules();
-        if (rules == null
-                || rules.distinct().stream()
-                        .noneMatch(rule -> rule.isConfined() || rule.replicas() > 0)) {
+        if (rules == null || rules.distinct().stream().noneMatch(counts)) {
             return Map.of();
         }
         ClusterMap map = cluster.get();
@@ -216,7 +225,9 @@ public final class PlacementLoop {
         for (LocalGroup group : store.groups()) {
             GroupStatus status = group.status();
             String violation =
-                    status.leading() ? rules.violationBy(group.keys(), status.voters(), map) : null;
+                    status.leading()
+                            ? rules.violationBy(group.keys(), status.voters(), map, counts)
+                            : null;
             if (violation != null) {
                 unmet.put(group.id(), violation);
             }

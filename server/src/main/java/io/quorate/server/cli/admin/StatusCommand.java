@@ -100,10 +100,10 @@ public final class StatusCommand implements Callable<Integer> {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         if (json) {
             out.println(status.json());
-        } else if (!isWide && isOnTerminal()) {
-            status.narrowLines().forEach(out::println);
+        } else if (isOnTerminal()) {
+            (isWide ? status.lines() : status.narrowLines()).forEach(out::println);
         } else {
-            status.lines().forEach(out::println);
+            printForScripts(status, out);
         }
         out.flush();
         if (status.level() != Level.HEALTHY) {
@@ -118,6 +118,20 @@ public final class StatusCommand implements Callable<Integer> {
             case DEGRADED -> 3;
             case UNAVAILABLE -> 4;
         };
+    }
+
+    /// Prints the losses on standard error, since scripts take the lines between the heading and
+    /// the summary for nodes.
+    private void printForScripts(ClusterStatus status, PrintWriter out) {
+        List<String> losses = status.health().survivalPhrases();
+        for (String line : status.lines()) {
+            if (losses.contains(line)) {
+                out.flush();
+                printError(line);
+            } else {
+                out.println(line);
+            }
+        }
     }
 
     private ClusterStatus read() throws SQLException {

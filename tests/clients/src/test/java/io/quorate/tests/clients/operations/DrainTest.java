@@ -86,7 +86,9 @@ final class DrainTest {
                     .contains("\"health\" : \"degraded\"", "\"liveness\" : \"draining\"")
                     .containsPattern("\"memory_bytes\" : [1-9]")
                     .containsPattern("\"disk_free_bytes\" : [1-9]");
-            assertThat(quorate(2, "status").status()).as("without --check").isZero();
+            Result table = quorate(2, "status");
+            assertThat(table.status()).as("without --check").isZero();
+            assertThat(table.output().lines()).as("a heading, the nodes and a summary").hasSize(5);
             assertThat(quorate(2, "status", "--check", "--wait=1").status()).isEqualTo(3);
             assertThat(quorate(1, "drain", "3").status()).as("a second node").isEqualTo(1);
 
