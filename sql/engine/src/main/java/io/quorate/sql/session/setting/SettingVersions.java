@@ -20,7 +20,7 @@ public final class SettingVersions {
                                 "a default for \"" + name + "\""));
     }
 
-    /// Throws 0A000 unless every node knows `log_statement` for roles and databases, with all its values.
+    /// Throws 0A000 unless every node knows the values `mod` and `all` of `log_statement`.
     public static void checkStatementLog(int clusterVersion) {
         ClusterFeature feature = ClusterFeature.STATEMENT_LOG;
         if (clusterVersion < feature.since()) {

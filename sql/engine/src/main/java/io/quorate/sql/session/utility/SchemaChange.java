@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.algebra.Exprs;
@@ -72,6 +73,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -524,10 +526,18 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     private Map<String, String> storable(Map<String, String> values) {
         values.keySet().forEach(name -> SettingVersions.check(name, clusterVersion()));
-        if (values.containsKey(LogSettings.STATEMENT)) {
-            SettingVersions.checkStatementLog(clusterVersion());
+        int since = ClusterFeature.STATEMENT_LOG.since();
+        if (!values.containsKey(LogSettings.STATEMENT) || clusterVersion() >= since) {
+            return values;
         }
-        return values;
+        // Release 0.5.0 skips it too, so that dumps of PostgreSQL load.
+        warn(
+                "01000",
+                "\"%s\" has no effect on a role or database before cluster version %d"
+                        .formatted(LogSettings.STATEMENT, since));
+        Map<String, String> others = new LinkedHashMap<>(values);
+        others.remove(LogSettings.STATEMENT);
+        return others;
     }
 
     @Override

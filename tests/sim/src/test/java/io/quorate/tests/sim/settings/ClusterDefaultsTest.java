@@ -149,13 +149,25 @@ final class ClusterDefaultsTest {
                         "ALTER SYSTEM SET lock_timeout = 1",
                         "ALTER ROLE ALL SET lock_timeout = 1",
                         "ALTER SYSTEM SET log_statement = mod",
-                        "ALTER ROLE quorate SET log_statement = ddl",
-                        "ALTER DATABASE quorate SET log_statement = none",
+                        "ALTER SYSTEM SET hba_rules = 'host all all all md5'",
+                        "ALTER SYSTEM SET login_throttle = off",
+                        "CREATE VIEW v AS TABLE pg_hba_file_rules",
                         "CREATE VIEW v AS TABLE pg_file_settings")) {
             assertThat(admin.query(statement)).as(statement).isEqualTo("ERROR 0A000");
             assertThat(admin.lastError()).hasMessageContaining("needs cluster version 6");
         }
         admin.run("ALTER SYSTEM SET log_statement = none; ALTER SYSTEM RESET lock_timeout");
+    }
+
+    @Test
+    void beforeItsClusterVersionAStoredAuditIsSkippedAsTheLastReleaseDoes() {
+        scenario.startAs(new VersionRange(4, 5));
+        Connection admin = scenario.connect(1);
+        for (String level : List.of("ROLE quorate", "DATABASE quorate")) {
+            admin.run("ALTER " + level + " SET log_statement = 'all'");
+            assertThat(admin.takeNotices()).singleElement().asString().contains("has no effect");
+        }
+        assertThat(admin.query("SELECT count(*) FROM pg_db_role_setting")).isEqualTo("0");
     }
 
     private Connection logIn(String user, Map<String, String> settings) {
