@@ -77,6 +77,15 @@ public final class SqlConversation implements AutoCloseable {
         return session.attend(() -> carryOut(sql, new int[] {type}, values, Stream.empty()));
     }
 
+    /// Prepares a named statement without running it.
+    public void prepare(String name, String sql) {
+        session.attend(() -> {
+            Prepared prepared = session.prepare(name, sql, new int[0]);
+            session.sync();
+            return prepared;
+        });
+    }
+
     /// Carries out COPY FROM STDIN.
     public void copyIn(String sql, String data) {
         copyIn(sql, Stream.of(data));

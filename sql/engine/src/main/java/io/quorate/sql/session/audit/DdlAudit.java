@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.prepared.NamedStatements;
 import io.quorate.sql.session.prepared.StatementKinds;
 import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.state.SessionScope;
@@ -25,14 +26,14 @@ public final class DdlAudit implements TransactionListener {
     private int nextNumber = 1;
     private long commits;
 
-    private DdlAudit(SessionScope session) {
+    private DdlAudit(SessionScope session, NamedStatements named) {
         this.session = session;
-        lines = new AuditLines("ddl", session);
+        lines = new AuditLines("ddl", session, named);
     }
 
     /// Follows the transactions of a session that has not begun one yet.
-    public static DdlAudit attach(SessionScope session) {
-        DdlAudit audit = new DdlAudit(session);
+    public static DdlAudit attach(SessionScope session, NamedStatements named) {
+        DdlAudit audit = new DdlAudit(session, named);
         session.transactions().completion().addListener(audit);
         session.transactions()
                 .undo()

@@ -40,7 +40,7 @@ public final class StatementAudit {
         this.session = session;
         this.named = named;
         this.hasUser = hasUser;
-        lines = new AuditLines("statement", session);
+        lines = new AuditLines("statement", session, named);
     }
 
     /// Returns a portal that logs the statement, or the given portal if the log leaves the statement out.
@@ -91,30 +91,12 @@ public final class StatementAudit {
         return level.equals("mod") || level.equals("all");
     }
 
-    /// Logs a statement, and returns its number. An EXECUTE is followed by what it executes.
+    /// Logs a statement, and returns its number.
     ///
     /// @param statement null for one that reads or changes rows
     private long log(@Nullable Statement statement, String sql) {
-        Statement inner =
-                statement instanceof UtilityStatement.Explain explain
-                        ? explain.statement()
-                        : statement;
-        StatementHandle target =
-                inner instanceof UtilityStatement.Execute execute ? targetOf(execute) : null;
-        if (target == null) {
-            lines.start(++lastNumber, statement, sql);
-        } else {
-            // A SET or DDL that the protocol has prepared needs its own rules of redaction.
-            lines.start(
-                    ++lastNumber,
-                    target.hasPlan() || target.isEmpty() ? null : target.statement(),
-                    sql + "\n-> " + target.source());
-        }
+        lines.start(++lastNumber, statement, sql);
         return lastNumber;
-    }
-
-    private @Nullable StatementHandle targetOf(UtilityStatement.Execute execute) {
-        return named.find(execute.name().text());
     }
 
     /// Returns null unless the text is one well-formed statement.
@@ -155,7 +137,7 @@ public final class StatementAudit {
                             && modifies(explain.statement());
             case UtilityStatement.Prepare prepare -> modifies(prepare.statement());
             case UtilityStatement.Execute execute -> {
-                StatementHandle target = targetOf(execute);
+                StatementHandle target = named.find(execute.name().text());
                 // A statement without a plan may be another EXECUTE, so it is not followed.
                 yield target != null && (!target.hasPlan() || modifies(target));
             }

@@ -118,7 +118,7 @@ public final class StatementDispatcher implements ClientStatements {
                         services.env(), services.meta(), services.schemas(), transactions);
         copies = new CopyStatements(session, planner, runner, services.tools().jobs());
         calls = new CallStatements(functions, planner, runner);
-        audit = DdlAudit.attach(session);
+        audit = DdlAudit.attach(session, named);
     }
 
     public StatementHandle prepare(

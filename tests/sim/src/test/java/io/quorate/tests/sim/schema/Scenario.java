@@ -211,6 +211,11 @@ public final class Scenario implements AutoCloseable {
             assertThat(query(script)).as(script).doesNotStartWith("ERROR");
         }
 
+        /// Prepares a statement as a Parse message does.
+        public void prepare(String name, String statement) {
+            world.run(env, () -> sql.prepare(name, statement));
+        }
+
         public void copy(String statement, String data) {
             world.run(env, () -> sql.copyIn(statement, data));
         }

@@ -128,6 +128,29 @@ final class StatementLogTest {
     }
 
     @Test
+    void anExecuteIsFollowedToTheStatementThatRuns() {
+        admin.run("ALTER ROLE ann SET log_statement = 'all'");
+        ann.prepare("a", "TABLE t");
+        ann.prepare("b", "EXECUTE a");
+        ann.prepare("c", "EXECUTE b");
+        ann.run("EXECUTE c");
+        assertThat(take())
+                .containsExactly("statement EXECUTE c -> EXECUTE b -> EXECUTE a -> TABLE t");
+        ann.run("CREATE TEMP TABLE kept AS EXECUTE a");
+        assertThat(take())
+                .containsExactly(
+                        "ddl CREATE TEMP TABLE kept AS EXECUTE a -> TABLE t", "ddl committed");
+    }
+
+    @Test
+    void aPasswordInARefusedHostRuleIsNotLogged() {
+        admin.run("ALTER SYSTEM SET log_statement = ddl");
+        admin.query("ALTER SYSTEM SET hba_rules = 'host all all all ldap ldapbindpasswd=secret'");
+        assertThat(take())
+                .containsExactly("ddl ALTER SYSTEM SET hba_rules = ?", "ddl failed 22023");
+    }
+
+    @Test
     void modLogsWhatChangesRows() {
         admin.run("ALTER SYSTEM SET log_statement = mod");
         ann.run(
