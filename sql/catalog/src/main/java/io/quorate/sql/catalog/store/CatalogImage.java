@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.codec.DatabaseCodec;
 import io.quorate.sql.catalog.codec.RoleCodec;
+import io.quorate.sql.internal.login.HostRules;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
@@ -28,6 +29,9 @@ public final class CatalogImage {
 
     /// The row of the first superuser.
     private static final ByteSlice SUPERUSER_KEY = CatalogRow.ROLES.key(10);
+
+    private static final ByteSlice HOST_RULES_KEY =
+            CatalogRow.SETTINGS.prefix().concat(ByteSlice.utf8(HostRules.SETTING));
 
     private CatalogImage() {}
 
@@ -66,17 +70,22 @@ public final class CatalogImage {
     }
 
     /// Replaces the catalog by the rows of another cluster's, at a version above those of both. The first superuser keeps
-    /// its password if it has one, so that a restore neither opens a cluster nor locks its operator out.
+    /// its password if it has one, and the cluster its host rules, so that a restore neither
+    /// opens a cluster nor locks its operator out.
     public static void replace(
             CatalogStore store, InternalTransaction transaction, Map<ByteSlice, ByteSlice> rows) {
         VersionRow source = VersionRow.decode(rows.get(CatalogStore.VERSION_KEY));
         long version = Math.max(store.version(transaction), source.schemaVersion());
         ByteSlice ownSuperuser = transaction.statement().get(SUPERUSER_KEY);
+        ByteSlice ownRules = transaction.statement().get(HOST_RULES_KEY);
         objectKeys(transaction).forEach(transaction.statement()::delete);
         for (Map.Entry<ByteSlice, ByteSlice> row : rows.entrySet()) {
             if (isObject(row.getKey())) {
                 transaction.statement().put(row.getKey(), row.getValue());
             }
+        }
+        if (ownRules != null && !HostRules.parse(ownRules.toUtf8()).rules().isEmpty()) {
+            transaction.statement().put(HOST_RULES_KEY, ownRules);
         }
         ScramVerifier password =
                 ownSuperuser == null ? null : RoleCodec.readRole(ownSuperuser).password();

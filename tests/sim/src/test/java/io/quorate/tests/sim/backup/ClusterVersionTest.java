@@ -90,6 +90,30 @@ final class ClusterVersionTest {
     }
 
     @Test
+    void aClusterKeepsItsOwnHostRulesAndOtherwiseGetsThoseOfTheBackup(@TempDir Path directory) {
+        String saved = "host all all 192.0.2.0/24 md5";
+        String own = "host all all 198.51.100.0/24 md5";
+        try (BackupCluster source = new BackupCluster(0, 0)) {
+            source.client(() -> {
+                source.sql("ALTER SYSTEM SET hba_rules = '" + saved + "'");
+                source.backup(directory, false, Duration.ZERO);
+                return true;
+            });
+        }
+        for (String before : List.of("", own)) {
+            try (BackupCluster target = new BackupCluster(1, 1)) {
+                target.client(() -> {
+                    target.sql("ALTER SYSTEM SET hba_rules = '" + before + "'");
+                    target.restore(directory, null);
+                    assertThat(target.sql("SHOW hba_rules"))
+                            .containsExactly(before.isEmpty() ? saved : own);
+                    return true;
+                });
+            }
+        }
+    }
+
+    @Test
     void aBackupOfALaterVersionIsRefused(@TempDir Path directory) {
         try (BackupCluster source = new BackupCluster(0, 0)) {
             source.client(() -> {
