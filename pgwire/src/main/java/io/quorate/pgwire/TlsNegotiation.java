@@ -44,7 +44,10 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
                         && message instanceof ByteBuf bytes
                         && bytes.isReadable()
                         && bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
-                    context.pipeline().addAfter(context.name(), null, start(context, tls, true));
+                    SslHandler handler = start(context, tls, true);
+                    context.pipeline().addAfter(context.name(), null, handler);
+                    ClientSecurity.offerNodeKeyLogin(
+                            context.pipeline().context(handler), tls.contexts());
                 }
                 context.fireChannelRead(message);
                 context.pipeline().remove(this);
@@ -61,7 +64,9 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
             context.close();
         } else if (request.isTls() && tls != null) {
             context.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {'S'}));
-            context.pipeline().addFirst(start(context, tls, false));
+            SslHandler handler = start(context, tls, false);
+            context.pipeline().addFirst(handler);
+            ClientSecurity.offerNodeKeyLogin(context.pipeline().context(handler), tls.contexts());
         } else {
             context.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {'N'}));
         }
@@ -70,7 +75,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     /// @param isDirect whether the client must name the protocol by ALPN, which tells it from other users of TLS
     private SslHandler start(ChannelHandlerContext context, ClientTls tls, boolean isDirect) {
         ClientChannel channel = (ClientChannel) context.channel();
-        SSLEngine engine = ClientSecurity.startTls(channel, tls.contexts(), true);
+        SSLEngine engine = ClientSecurity.startTls(channel, tls.contexts());
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {ALPN});
         engine.setSSLParameters(parameters);

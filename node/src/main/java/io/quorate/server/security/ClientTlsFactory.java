@@ -1,5 +1,6 @@
 package io.quorate.server.security;
 
+import io.quorate.pgwire.internal.ClientSecurity;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -12,7 +13,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Properties;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -26,13 +30,18 @@ import org.postgresql.util.PSQLState;
 /// The JDBC driver's TLS, with a client key in any form that libpq reads. The driver creates one
 /// for each connection.
 public final class ClientTlsFactory extends LibPQFactory {
+    /// The driver's property with which a connection asks to log in with a node's key.
+    public static final String NODE_KEY = "quorateNodeKey";
+
     private final ClientKey key;
+    private final boolean isNodeKey;
 
     /// Called by the driver, with the result of [#addIfNeeded].
     public ClientTlsFactory(Properties properties)
             throws PSQLException, IOException, GeneralSecurityException {
         super(properties);
         key = new ClientKey(properties);
+        isNodeKey = Boolean.parseBoolean(properties.getProperty(NODE_KEY));
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(new KeyManager[] {key}, trustOf(properties), null);
         factory = context.getSocketFactory();
@@ -45,6 +54,19 @@ public final class ClientTlsFactory extends LibPQFactory {
                 && !properties.getProperty("sslkey", "").matches("(?is).*\\.(p12|pfx)")) {
             properties.setProperty("sslfactory", ClientTlsFactory.class.getName());
         }
+    }
+
+    /// The driver still verifies the server's certificate against the real host.
+    @Override
+    public Socket createSocket(Socket plain, String host, int port, boolean closesPlain)
+            throws IOException {
+        SSLSocket socket = (SSLSocket) super.createSocket(plain, host, port, closesPlain);
+        if (isNodeKey) {
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setServerNames(List.of(new SNIHostName(ClientSecurity.NODE_KEY_HOST)));
+            socket.setSSLParameters(parameters);
+        }
+        return socket;
     }
 
     /// The driver calls this after the handshake.

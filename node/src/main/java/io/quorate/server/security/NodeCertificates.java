@@ -74,10 +74,10 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
     }
 
     @Override
-    public SSLEngine newClientEngine(boolean admitsNodes) {
+    public SSLEngine newClientEngine() {
         Loaded current = reloadIfChanged();
         SSLEngine engine = current.forClients().createSSLEngine();
-        engine.setWantClientAuth(admitsNodes || current.clients().hasAuthority());
+        engine.setWantClientAuth(current.clients().hasAuthority());
         return engine;
     }
 

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LoginPathTest {
     private static final String PROXY = "127.0.0.9";
     private static final String ANN = "user=ann&password=right";
+    private static final String AS_NODE = "&" + ClientTlsFactory.NODE_KEY + "=true";
 
     @TempDir private static Path directory;
     private static Path certs;
@@ -143,12 +144,16 @@ final class LoginPathTest {
     void aNodesKeyUndoesALockoutAndDrainsWithoutAPassword() throws SQLException {
         setRules("host all all all reject");
         assertThat(verdict("user=quorate&password=secret")).contains("rejects connection");
-        assertThat(verdict("user=ann" + key(certs, "node"))).contains("rejects connection");
+        assertThat(verdict("user=ann" + nodeKey())).contains("rejects connection");
         assertThat(verdict("user=quorate" + key(directory.resolve("ann"), "client")))
+                .contains("rejects connection");
+        assertThat(verdict("user=quorate" + key(certs, "node")))
+                .as("the client has not asked for this login")
                 .contains("rejects connection");
         String url = "--url=postgresql://127.0.0.1:" + node.port();
         assertThat(command("drain", "self", "--cancel", url, "--certs=" + certs)).isZero();
-        try (Connection holder = connect("user=quorate" + key(certs, "node"))) {
+        assertThat(verdict("user=quorate&sslNegotiation=direct" + nodeKey())).isEqualTo("quorate");
+        try (Connection holder = connect("user=quorate" + nodeKey())) {
             run(holder, "ALTER SYSTEM RESET hba_rules");
         }
         assertThat(verdict(ANN)).isEqualTo("ann");
@@ -167,9 +172,14 @@ final class LoginPathTest {
         Path aside = Files.move(certs.resolve("client-ca.crt"), other.resolve("aside"));
         try {
             assertThat(verdict(ANN + key(other, "client"))).isEqualTo("ann");
-            assertThat(verdict("user=quorate&password=wrong" + key(other, "client")))
+            Path broken =
+                    Files.writeString(Files.createTempFile(other, "broken", ""), "no certificate");
+            assertThat(verdict(ANN + "&sslmode=require&sslcert=" + broken + "&sslkey=" + broken))
+                    .as("the driver reads these files only when the server asks")
+                    .isEqualTo("ann");
+            assertThat(verdict("user=quorate&password=wrong" + key(other, "client") + AS_NODE))
                     .contains("password authentication failed");
-            assertThat(verdict("user=quorate" + key(certs, "node"))).isEqualTo("quorate");
+            assertThat(verdict("user=quorate" + nodeKey())).isEqualTo("quorate");
             setRules("hostssl all all all cert");
             assertThat(verdict("user=quorate" + key(other, "client")))
                     .contains("root certificate store");
@@ -192,7 +202,7 @@ final class LoginPathTest {
             Files.copy(other.resolve("node.key"), certs.resolve("server.key"));
             assertThat(verdict(trusting + other.resolve("ca.crt"))).isEqualTo("ann");
             assertThat(verdict(trusting + certs.resolve("ca.crt"))).contains("SSL error");
-            assertThat(verdict("user=quorate" + key(certs, "node"))).isEqualTo("quorate");
+            assertThat(verdict("user=quorate" + nodeKey())).isEqualTo("quorate");
             assertThat(new NodeCertificates(certs).expiry())
                     .isBefore(now.plus(Duration.ofDays(100)));
         } finally {
@@ -254,7 +264,7 @@ final class LoginPathTest {
         assertThat(logIn("127.0.0.1", header("192.0.2.1"), "right").status()).isEqualTo(400);
         assertThat(logIn(PROXY, "", "right").body()).contains("PROXY header");
         assertThat(verdict(ANN + "&localSocketAddress=" + PROXY)).contains("PROXY header");
-        assertThat(verdict("user=quorate&localSocketAddress=" + PROXY + key(certs, "node")))
+        assertThat(verdict("user=quorate&localSocketAddress=" + PROXY + nodeKey()))
                 .isEqualTo("quorate");
         assertThat(send(PROXY, "GET /health/live HTTP/1.0\r\n\r\n").status()).isEqualTo(200);
         try (Socket socket = socketFrom(PROXY)) {
@@ -304,6 +314,10 @@ final class LoginPathTest {
                         ClientTlsFactory.class.getName(),
                         folder.resolve(name + ".crt"),
                         folder.resolve(name + ".key"));
+    }
+
+    private static String nodeKey() {
+        return key(certs, "node") + AS_NODE;
     }
 
     private static int cert(String... arguments) {

@@ -24,7 +24,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         if (message instanceof ByteBuf bytes
                 && bytes.isReadable()
                 && bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
-            SSLEngine engine = ClientSecurity.startTls(context.channel(), contexts, false);
+            SSLEngine engine = ClientSecurity.startTls(context.channel(), contexts);
             context.pipeline().addAfter(context.name(), null, new SslHandler(engine));
         }
         context.fireChannelRead(message);

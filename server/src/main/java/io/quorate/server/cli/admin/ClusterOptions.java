@@ -1,5 +1,6 @@
 package io.quorate.server.cli.admin;
 
+import io.quorate.server.security.ClientTlsFactory;
 import io.quorate.server.security.NodeCertificates;
 import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.DrainWire;
@@ -38,8 +39,9 @@ public final class ClusterOptions {
         return connect(
                 url.contains("sslcert=")
                         ? ""
-                        : "sslcert=%s&sslkey=%s"
+                        : "%s=true&sslcert=%s&sslkey=%s"
                                 .formatted(
+                                        ClientTlsFactory.NODE_KEY,
                                         encoded(
                                                 certificates.resolve(
                                                         NodeCertificates.CERTIFICATE_FILE)),

@@ -25,7 +25,7 @@ public record ClientOrigin(
         /// @param commonName empty if the subject has none
         record OfClient(String commonName) implements Certificate {}
 
-        /// The client holds a node's key, and runs on this node's machine.
+        /// The client has asked to log in with a node's key, holds one, and connects from this machine.
         record OfNode() implements Certificate {}
     }
 }
