@@ -38,7 +38,7 @@ final class CronScript {
                 start_time timestamptz, end_time timestamptz);
             CREATE TABLE cron.job_claim (
                 jobid int8 PRIMARY KEY, schedule text, claimed_second int8, runid int8,
-                owner_name text, owner_oid int8);
+                owner_name text, owner_oid int8, database_name text, home_oid int8);
 
             ALTER TABLE cron.job ENABLE ROW LEVEL SECURITY;
             ALTER TABLE cron.job_run_details ENABLE ROW LEVEL SECURITY;

@@ -133,6 +133,7 @@ public final class CronFunctions implements Language {
                                     job.database())
                             .getFirst();
             recordOwner(id.toString(), owner);
+            admitOtherDatabase(id.toString(), database);
             return id;
         }
 
@@ -172,6 +173,9 @@ public final class CronFunctions implements Language {
             }
             if (job.user() != null) {
                 recordOwner(id, owner);
+            }
+            if (job.database() != null) {
+                admitOtherDatabase(id, job.database());
             }
             return "";
         }
@@ -241,6 +245,18 @@ public final class CronFunctions implements Language {
                         id,
                         owner.name(),
                         oid);
+            }
+        }
+
+        /// Lets the job run in another database that it has named since before a copy or a rename.
+        private void admitOtherDatabase(String id, String database) {
+            DatabaseDescriptor own = installation.schema().database();
+            if (!database.equals(own.name())) {
+                run(
+                        "UPDATE cron.job_claim SET home_oid = $3::int8 WHERE jobid = $1::int8 AND database_name = $2 AND home_oid <> $3::int8 RETURNING jobid",
+                        id,
+                        database,
+                        Long.toString(own.oid()));
             }
         }
 

@@ -54,10 +54,13 @@ record CronInstallation(Schema schema, long oid, TableDescriptor jobs) {
     }
 
     /// Whether a job for that database gets runs. Those for a missing database record the failure.
-    boolean runsJobsIn(String database) {
+    boolean runsJobIn(String database, boolean isForOtherDatabase) {
         DatabaseDescriptor target = schema.catalog().database(database);
-        return target == null
-                || (reaches(target) && !StandbyGuard.isStandby(schema.catalog(), target.oid()));
+        if (target == null) {
+            return true;
+        }
+        return (target.oid() == schema.databaseOid() || (isForOtherDatabase && reaches(target)))
+                && !StandbyGuard.isStandby(schema.catalog(), target.oid());
     }
 
     private static @Nullable Extension extensionOf(DatabaseDescriptor database) {

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param exists false if only the claim is left
 /// @param schedule null unless the job is to get runs
+/// @param isForOtherDatabase whether it got its `database` in this database, as the name of another
+///     one. It is false in a copy, and for a job whose own database has been renamed
 /// @param claimedSchedule the schedule when the claim was last written
 /// @param claimedSecond no run starts for this second or an earlier one
 /// @param openRun the id of a run whose end is not recorded, or null
@@ -15,6 +17,8 @@ record CronJob(
         boolean exists,
         @Nullable String schedule,
         String user,
+        String database,
+        boolean isForOtherDatabase,
         @Nullable String claimedSchedule,
         long claimedSecond,
         @Nullable Long openRun) {

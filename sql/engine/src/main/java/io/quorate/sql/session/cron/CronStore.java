@@ -52,7 +52,8 @@ final class CronStore implements AutoCloseable {
             """
             SELECT jobid, j.jobid IS NOT NULL, CASE WHEN j.active THEN left(j.schedule, %d) END,
                 coalesce(left(j.username, 64), ''), coalesce(left(j.database, 64), ''),
-                c.schedule, coalesce(c.claimed_second, 0), c.runid
+                c.schedule, coalesce(c.claimed_second, 0), c.runid,
+                CASE WHEN c.database_name = left(j.database, 64) THEN c.home_oid END
             FROM (SELECT * FROM cron.job WHERE jobid BETWEEN $1::int8 AND $2::int8) j
             FULL JOIN (SELECT * FROM cron.job_claim WHERE jobid BETWEEN $1::int8 AND $2::int8) c USING (jobid)
             WHERE j.active IS NOT FALSE OR c.schedule IS NOT NULL OR c.runid IS NOT NULL
@@ -130,13 +131,17 @@ final class CronStore implements AutoCloseable {
                 job.isDue(nowSecond) ? recordRun(job, nowMillis, installation) : null;
         run(
                 """
-                INSERT INTO cron.job_claim (jobid, schedule, claimed_second, runid) VALUES ($1::int8, $2, $3::int8, $4::int8)
-                ON CONFLICT (jobid) DO UPDATE SET schedule = $2, claimed_second = $3::int8, runid = $4::int8
+                INSERT INTO cron.job_claim (jobid, schedule, claimed_second, runid, database_name, home_oid)
+                VALUES ($1::int8, $2, $3::int8, $4::int8, $5, $6::int8)
+                ON CONFLICT (jobid) DO UPDATE
+                SET schedule = $2, claimed_second = $3::int8, runid = $4::int8, database_name = $5, home_oid = $6::int8
                 """,
                 job.id(),
                 job.schedule(),
                 claimed == null ? job.usedSecond(nowSecond) : nowSecond,
-                claimed == null ? null : claimed.runId());
+                claimed == null ? null : claimed.runId(),
+                job.database(),
+                job.isForOtherDatabase() ? database : 0);
         return claimed;
     }
 
@@ -243,14 +248,19 @@ final class CronStore implements AutoCloseable {
     private List<CronJob> read(CronInstallation installation, long firstId, long lastId) {
         List<CronJob> jobs = new ArrayList<>();
         for (@Nullable Object[] row : run(JOBS, firstId, lastId)) {
+            String target = (String) present(row[4]);
+            boolean isForOther =
+                    row[8] instanceof Long home
+                            ? home == database
+                            : !target.equals(installation.schema().database().name());
             jobs.add(
                     new CronJob(
                             (Long) present(row[0]),
                             (Boolean) present(row[1]),
-                            installation.runsJobsIn((String) present(row[4]))
-                                    ? (String) row[2]
-                                    : null,
+                            installation.runsJobIn(target, isForOther) ? (String) row[2] : null,
                             (String) present(row[3]),
+                            target,
+                            isForOther,
                             (String) row[5],
                             (Long) present(row[6]),
                             (Long) row[7]));

@@ -91,6 +91,20 @@ final class CronRunsTest {
     }
 
     @Test
+    void theClustersDefaultsLimitRunsButNotTheScheduler() {
+        Connection admin = install();
+        admin.run("CREATE TABLE t (); SET default_transaction_read_only = off");
+        admin.run("SET statement_timeout = 0");
+        admin.run("ALTER SYSTEM SET hba_rules = 'host all all all reject'");
+        admin.run("ALTER SYSTEM SET default_transaction_read_only = on");
+        schedule(admin, "INSERT INTO t DEFAULT VALUES");
+        awaitMessage(admin, "ERROR:  cannot execute INSERT in a read-only transaction\n");
+        admin.run("ALTER ROLE ALL SET statement_timeout = 1");
+        schedule(admin, "SELECT pg_sleep(1)");
+        awaitMessage(admin, "ERROR:  canceling statement due to statement timeout\n");
+    }
+
+    @Test
     void runsTakeTurnsAndCanBeCanceled() {
         Connection admin = install();
         admin.run("SET ROLE ann");
@@ -231,6 +245,30 @@ final class CronRunsTest {
     }
 
     @Test
+    void aCopyAndItsOriginalDoNotRunJobsInEachOther() {
+        Connection admin = scenario.connect(1);
+        admin.run("CREATE DATABASE shop");
+        Connection shop = scenario.connect(2, "shop", Client.LOCAL);
+        shop.run("CREATE EXTENSION pg_cron");
+        schedule(shop, "SELECT 1");
+        shop.run("SELECT cron.schedule_in_database('other', '1 second', 'SELECT 1', 'quorate')");
+        await(shop, "SELECT count(DISTINCT jobid) FROM cron.job_run_details", "2");
+        shop.disconnect();
+        admin.run("CREATE DATABASE copy TEMPLATE shop");
+        admin.run("ALTER DATABASE shop RENAME TO old; ALTER DATABASE copy RENAME TO shop");
+        Connection old = scenario.connect(2, "old", Client.LOCAL);
+        Connection copy = scenario.connect(2, "shop", Client.LOCAL);
+        String afterSwap = jobsThatRun(old) + "/" + jobsThatRun(copy);
+        old.run("DROP EXTENSION pg_cron");
+        assertThat(List.of(afterSwap, jobsThatRun(copy))).containsExactly("2/1", "1");
+
+        copy.run("SELECT cron.alter_job(2, database => 'quorate')");
+        assertThat(jobsThatRun(copy)).isEqualTo("1 2");
+        copy.run("UPDATE cron.job SET database = 'old'");
+        assertThat(jobsThatRun(copy)).isEqualTo("1 2");
+    }
+
+    @Test
     void aFlashbackBringsJobsBack() {
         Connection admin = install();
         schedule(admin, "SELECT 1");
@@ -286,6 +324,16 @@ final class CronRunsTest {
 
     private static void schedule(Connection client, String command) {
         client.run("SELECT cron.schedule('job', '1 second', $$" + command + "$$)");
+    }
+
+    /// Returns the ids of the jobs that start a run in the next seconds.
+    private String jobsThatRun(Connection client) {
+        pass(1);
+        String last = client.query("SELECT max(runid) FROM cron.job_run_details");
+        pass(3);
+        return client.query(
+                "SELECT DISTINCT jobid FROM cron.job_run_details WHERE runid > %s ORDER BY 1"
+                        .formatted(last));
     }
 
     private void awaitMessage(Connection client, String message) {
