@@ -172,12 +172,14 @@ class SystemCatalogTest {
 
     private static List<@Nullable Object[]> rows(SystemView view, Schema of) {
         Setting setting = new Setting("TimeZone", "UTC", "GMT", "UTC", "", "user", "session");
+        String rule = "host all all 10.0.0.0/8 reject";
+        Setting rules = new Setting("hba_rules", rule, "", rule, "", "sighup", "default");
         SystemContext context =
                 new SystemContext(
                         of,
                         RoleDirectory.SUPERUSER,
                         of,
-                        () -> List.of(setting),
+                        () -> List.of(setting, rules),
                         () -> List.of(),
                         () -> List.of(),
                         () -> List.of(),

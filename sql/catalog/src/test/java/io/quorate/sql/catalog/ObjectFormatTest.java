@@ -21,7 +21,7 @@ class ObjectFormatTest {
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 701008660",
-        "TABLE, 417707533",
+        "TABLE, 1362258435",
         "SEQUENCE, 3741695771",
         "VIEW, 799788100",
         "ROUTINE, 2374493605",
