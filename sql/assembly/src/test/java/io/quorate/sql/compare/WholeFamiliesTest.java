@@ -81,6 +81,7 @@ class WholeFamiliesTest {
         for (String name : rows(answer("SELECT name FROM pg_available_extensions"))) {
             Statements.run(session, "CREATE EXTENSION IF NOT EXISTS \"" + name + "\"");
         }
+        Statements.run(session, "SET search_path = public, cron");
         session.takeNotices();
         List<String> added = new ArrayList<>(rows(answer(CALLS)));
         added.removeAll(Set.copyOf(builtIn));
