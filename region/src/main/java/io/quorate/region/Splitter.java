@@ -12,6 +12,7 @@ import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
@@ -131,12 +132,17 @@ final class Splitter {
         }
         KeyRange range = replica.descriptor().range();
         KeySpan keys = new KeySpan(range.start(), range.end());
+        PlacementRules rules = groups.regionPlacement().rules();
+        if (rules == null) {
+            return true;
+        }
         NodeId target =
                 ScatterTargets.choose(
                         groups.nodes(),
                         node ->
                                 groups.takesSpareReplicas(node.id())
-                                        && groups.regionPlacement().admits(keys, node.zone()),
+                                        && rules.admits(keys, node.zone()),
+                        rules.cluster(),
                         group.status().members(),
                         env.node(),
                         env.random());

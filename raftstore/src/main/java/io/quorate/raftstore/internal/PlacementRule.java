@@ -6,12 +6,14 @@ import io.quorate.raftstore.api.NodeRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How many replicas some keys have, where those are, and where they are led. A zone includes the zones [inside][ZonePaths] it.
+/// How many replicas some keys have, where those are, and where they are led.
 ///
 /// @param replicas 0 for [io.quorate.raftstore.api.PlacementConfig#replicas], which is also the least; or [#PRESENT_REPLICAS]
-/// @param replicaZones the zones that may hold the replicas, sorted; empty for all
+/// @param replicaZones the zones that may hold the replicas, with those [inside][ZonePaths] them; sorted, and empty for all
 /// @param leaderZone the preferred zone of the leaders; null for none
-public record PlacementRule(int replicas, List<String> replicaZones, @Nullable String leaderZone) {
+/// @param hasLevels whether spreading and the preferred zone read zones as paths; otherwise a slash is part of a plain name
+public record PlacementRule(
+        int replicas, List<String> replicaZones, @Nullable String leaderZone, boolean hasLevels) {
     public static final PlacementRule DEFAULT = new PlacementRule(0, List.of(), null);
 
     /// Stands for as many replicas as a group has, while the wanted number is unknown.
@@ -21,12 +23,22 @@ public record PlacementRule(int replicas, List<String> replicaZones, @Nullable S
         replicaZones = replicaZones.stream().distinct().sorted().toList();
     }
 
+    public PlacementRule(int replicas, List<String> replicaZones, @Nullable String leaderZone) {
+        this(replicas, replicaZones, leaderZone, false);
+    }
+
     public PlacementRule withReplicas(int count) {
-        return count == replicas ? this : new PlacementRule(count, replicaZones, leaderZone);
+        return count == replicas
+                ? this
+                : new PlacementRule(count, replicaZones, leaderZone, hasLevels);
     }
 
     public PlacementRule withLeaderZone(@Nullable String zone) {
-        return new PlacementRule(replicas, replicaZones, zone);
+        return new PlacementRule(replicas, replicaZones, zone, hasLevels);
+    }
+
+    PlacementRule withLevels() {
+        return new PlacementRule(replicas, replicaZones, leaderZone, true);
     }
 
     /// Whether the rule keeps replicas out of some zones.
@@ -47,7 +59,13 @@ public record PlacementRule(int replicas, List<String> replicaZones, @Nullable S
 
     /// Whether the rule has a preferred zone, and this zone lies in it.
     public boolean prefers(String zone) {
-        return leaderZone != null && ZonePaths.contains(leaderZone, zone);
+        return leaderZone != null
+                && (hasLevels ? ZonePaths.contains(leaderZone, zone) : leaderZone.equals(zone));
+    }
+
+    /// Returns how much replicas in two zones [crowd][ZonePaths#crowding] each other.
+    public long crowding(String one, String other) {
+        return hasLevels || one.equals(other) ? ZonePaths.crowding(one, other) : 0;
     }
 
     /// Returns 0 for a zone that may hold replicas. Any other is the farther, the fewer levels it shares with one that may.

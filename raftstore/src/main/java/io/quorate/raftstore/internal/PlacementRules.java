@@ -61,6 +61,13 @@ public final class PlacementRules {
         return new PlacementRules(colocations, PlacementRule.DEFAULT, Map.of(), List.of());
     }
 
+    /// Returns the same rules for a cluster whose zones [have levels][PlacementRule#hasLevels].
+    public PlacementRules withLevels() {
+        Map<ByteSlice, PlacementRule> changed = new TreeMap<>(borders);
+        changed.replaceAll((_, rule) -> rule.withLevels());
+        return new PlacementRules(colocations, cluster.withLevels(), changed, vacant);
+    }
+
     public List<Colocation> colocations() {
         return colocations;
     }
@@ -138,7 +145,8 @@ public final class PlacementRules {
 
     /// Whether zones matter to the placement of any key.
     public boolean hasZones() {
-        return !vacant.isEmpty()
+        return cluster.hasLevels()
+                || !vacant.isEmpty()
                 || distinct.stream()
                         .anyMatch(rule -> rule.isConfined() || rule.leaderZone() != null);
     }

@@ -59,12 +59,6 @@ public final class RegionPlacement {
         return regions;
     }
 
-    /// Whether a node in this zone is known to be allowed a replica of these keys.
-    public boolean admits(KeySpan keys, String zone) {
-        PlacementRules current = rules();
-        return current != null && current.admits(keys, zone);
-    }
-
     /// Whether any of these keys may belong to a co-location group.
     public boolean isColocated(KeySpan keys) {
         PlacementRules current = rules();

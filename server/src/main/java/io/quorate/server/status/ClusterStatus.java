@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The results of SHOW NODES and SHOW HEALTH. An older release has fewer columns.
@@ -146,15 +147,24 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
 
     /// A table, the losses that the cluster survives, and a line of summary.
     public List<String> lines() {
-        return lines(nodes.getFirst().keySet());
+        return linesAfter(table());
     }
 
     /// As [#lines()], for a terminal. It keeps the first columns, so each has the same position in both tables.
     public List<String> narrowLines() {
-        return lines(nodes.getFirst().keySet().stream().limit(NARROW_COLUMNS).toList());
+        return linesAfter(table(nodes.getFirst().keySet().stream().limit(NARROW_COLUMNS).toList()));
     }
 
-    private List<String> lines(Iterable<String> columns) {
+    private List<String> linesAfter(List<String> table) {
+        return Stream.of(table, losses(), summary()).flatMap(List::stream).toList();
+    }
+
+    /// Returns a heading and a line for each node.
+    public List<String> table() {
+        return table(nodes.getFirst().keySet());
+    }
+
+    private List<String> table(Iterable<String> columns) {
         List<StringBuilder> table = new ArrayList<>();
         for (int row = 0; row <= nodes.size(); row++) {
             table.add(new StringBuilder());
@@ -172,11 +182,17 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
                 table.get(row).append(cells.get(row)).repeat(' ', width - cells.get(row).length());
             }
         }
+        return table.stream().map(line -> line.toString().stripTrailing()).toList();
+    }
+
+    /// Returns the lines that say which losses the cluster survives.
+    public List<String> losses() {
+        return level() == Level.UNAVAILABLE ? List.of() : health.survivalPhrases();
+    }
+
+    /// Returns the lines that count the live members and give the cluster version.
+    public List<String> summary() {
         List<String> lines = new ArrayList<>();
-        table.forEach(line -> lines.add(line.toString().stripTrailing()));
-        if (level() != Level.UNAVAILABLE) {
-            lines.addAll(health.survivalPhrases());
-        }
         lines.add(
                 "%d of %d members live, cluster version %s"
                         .formatted(

@@ -7,7 +7,6 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.internal.PlacementRule;
-import io.quorate.raftstore.internal.ZonePaths;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.StoreReport;
 import java.util.ArrayList;
@@ -261,11 +260,11 @@ final class PlannedGroup {
         return anchor != null && anchor.voters.contains(node);
     }
 
-    /// How much the voters, apart from `except`, [crowd][ZonePaths#crowding] a replica in a zone.
+    /// How much the voters, apart from `except`, [crowd][PlacementRule#crowding] a replica in a zone.
     long crowdingIn(String zone, @Nullable StoreTally except) {
         long crowding = 0;
         for (StoreTally voter : voters) {
-            crowding += voter == except ? 0 : ZonePaths.crowding(voter.zone, zone);
+            crowding += voter == except ? 0 : rule.crowding(voter.zone, zone);
         }
         return crowding;
     }
@@ -329,6 +328,6 @@ final class PlannedGroup {
 
     private long crowdingOf(StoreTally voter, @Nullable StoreTally successor) {
         return crowdingIn(voter.zone, voter)
-                + (successor == null ? 0 : ZonePaths.crowding(successor.zone, voter.zone));
+                + (successor == null ? 0 : rule.crowding(successor.zone, voter.zone));
     }
 }

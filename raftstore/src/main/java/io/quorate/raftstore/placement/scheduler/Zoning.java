@@ -107,7 +107,8 @@ final class Zoning {
                 Stream.concat(group.voters.stream(), Stream.ofNullable(group.learner))
                         .map(node -> node.zone)
                         .toList();
-        group.rule = attainable(new PlacementRule(0, present, leaderZone));
+        group.rule =
+                attainable(new PlacementRule(0, present, leaderZone, rules.cluster().hasLevels()));
     }
 
     /// Returns a rule's [locality][PlacementRule#locality], with the cluster's preferred zone or none if its own cannot lead.

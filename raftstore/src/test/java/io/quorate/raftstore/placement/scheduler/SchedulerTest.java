@@ -100,7 +100,8 @@ class SchedulerTest {
                     1 2                | 1a 2b 3a/x 4ab   | learner 4
                     """)
     void nextStep(String members, String nodes, String expected) {
-        assertThat(plan(nodes, ReplicaPolicy.DEFAULT, report(members))).isEqualTo(expected);
+        assertThat(describe(stateUnder(PlacementRules.NONE.withLevels(), nodes, report(members))))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest(name = "{0} on {1}: {2}")

@@ -121,6 +121,21 @@ class ZoningTest {
     }
 
     @Test
+    void aSlashSeparatesLevelsOnlyInAClusterThatHasThem() {
+        ModelCluster cluster = new ModelCluster(1);
+        cluster.addNodesIn("eu/a", "eu/b", "eu/c", "us/a");
+        cluster.addRegion();
+        cluster.rules = ledIn("us", Map.of());
+        cluster.converge();
+        assertThat(sitesOf(cluster, TABLE.start())).containsExactly("eu", "eu", "eu");
+
+        cluster.hasLevels = true;
+        cluster.converge();
+        assertThat(sitesOf(cluster, TABLE.start())).containsExactly("eu", "eu", "us");
+        assertThat(cluster.regionOf(TABLE.start()).leader().value()).isEqualTo(4);
+    }
+
+    @Test
     void aLeaderMakesWayForThePreferredZoneOfItsSite() {
         ModelCluster cluster = threeSites(1);
         cluster.setRule(TABLE, PlacementRule.DEFAULT.withLeaderZone("eu/b"));
@@ -205,6 +220,7 @@ class ZoningTest {
     private static ModelCluster threeSites(long seed) {
         ModelCluster cluster = new ModelCluster(seed);
         cluster.addNodesIn("eu/a", "us/a", "ap/a", "eu/b", "us/b", "ap/b", "eu/c", "us/c", "eu/a");
+        cluster.hasLevels = true;
         cluster.addRegion();
         return cluster;
     }

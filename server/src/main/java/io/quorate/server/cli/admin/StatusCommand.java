@@ -123,15 +123,10 @@ public final class StatusCommand implements Callable<Integer> {
     /// Prints the losses on standard error, since scripts take the lines between the heading and
     /// the summary for nodes.
     private void printForScripts(ClusterStatus status, PrintWriter out) {
-        List<String> losses = status.health().survivalPhrases();
-        for (String line : status.lines()) {
-            if (losses.contains(line)) {
-                out.flush();
-                printError(line);
-            } else {
-                out.println(line);
-            }
-        }
+        status.table().forEach(out::println);
+        out.flush();
+        status.losses().forEach(this::printError);
+        status.summary().forEach(out::println);
     }
 
     private ClusterStatus read() throws SQLException {

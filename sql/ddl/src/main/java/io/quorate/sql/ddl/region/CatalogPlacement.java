@@ -65,11 +65,12 @@ public final class CatalogPlacement {
         hasZoneBorders =
                 used.stream().anyMatch(rule -> !rule.locality().equals(cluster.locality()));
         boolean confines = hasZoneBorders && used.stream().anyMatch(PlacementRule::isConfined);
-        rules =
+        PlacementRules plain =
                 rulesOf(
                         used.size() == 1 ? List.of() : storagesOf(databases, confines),
                         used.stream().mapToInt(PlacementRule::replicas).max().orElseThrow(),
                         confines);
+        rules = InheritedRules.hasZoneLevels(catalog) ? plain.withLevels() : plain;
     }
 
     private void addSharded(TableDescriptor table) {

@@ -33,6 +33,19 @@ final class InheritedRules {
         return rule;
     }
 
+    /// Whether zones [have levels][PlacementRule#hasLevels]. By default they do once `replica_zones` is set anywhere, so that a
+    /// cluster of an earlier release keeps its placement even if its zones' names have slashes.
+    static boolean hasZoneLevels(Catalog catalog) {
+        return switch (catalog.settings().getOrDefault(TablePlacement.ZONE_LEVELS, "auto")) {
+            case "on" -> true;
+            case "off" -> false;
+            default ->
+                    catalog.schemas().stream().anyMatch(schema -> ofDatabase(schema).isConfined())
+                            || catalog.tables().stream()
+                                    .anyMatch(table -> table.placement().replicaZones() != null);
+        };
+    }
+
     /// Drops a preferred zone that may hold no replica.
     static PlacementRule consistent(PlacementRule rule) {
         String leader = rule.leaderZone();

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.ZonePaths;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
@@ -72,7 +73,11 @@ public final class PlacementOptions {
 
     /// Checks one of the [settings of a rule][TablePlacement#RULE], and returns its normal form. The empty text stands for no zones.
     public static String acceptSetting(
-            String name, String value, ClusterMeta meta, Consumer<String> warnings) {
+            String name,
+            String value,
+            Catalog catalog,
+            ClusterMeta meta,
+            Consumer<String> warnings) {
         if (name.equals(TablePlacement.REPLICAS)) {
             return Integer.toString(TableReplicas.checked(value, meta));
         }
@@ -80,7 +85,7 @@ public final class PlacementOptions {
             return value;
         }
         if (name.equals(TablePlacement.LEADER_ZONE)) {
-            checkZone(value, meta, warnings);
+            checkZone(value, catalog, meta, warnings);
             return value;
         }
         String zones = normalZones(value);
@@ -102,7 +107,11 @@ public final class PlacementOptions {
         }
         String zone = now.leaderZone();
         if (zone != null && !zone.equals(before.leaderZone())) {
-            checkZone(zone, meta, message -> session.warn("01000", message));
+            checkZone(
+                    zone,
+                    session.changes().catalog(),
+                    meta,
+                    message -> session.warn("01000", message));
         }
         if (zone != null || now.replicaZones() != null || table.replicas() > 0) {
             checkRule(table, meta, session);
@@ -176,15 +185,25 @@ public final class PlacementOptions {
     }
 
     /// Throws 22023 for a name that is too long, and warns of a zone that no node has.
-    private static void checkZone(String zone, ClusterMeta meta, Consumer<String> warnings) {
+    private static void checkZone(
+            String zone, Catalog catalog, ClusterMeta meta, Consumer<String> warnings) {
         requireShort(TablePlacement.LEADER_ZONE, zone);
         ClusterNodes membership = meta.membership();
-        if (membership == null
-                || membership.status().stream()
-                        .map(NodeStatus::node)
-                        .noneMatch(
-                                node -> node.isMember() && ZonePaths.contains(zone, node.zone()))) {
+        List<String> inside =
+                membership == null
+                        ? List.of()
+                        : membership.status().stream()
+                                .map(NodeStatus::node)
+                                .filter(node ->
+                                        node.isMember() && ZonePaths.contains(zone, node.zone()))
+                                .map(node -> node.zone())
+                                .toList();
+        if (inside.isEmpty()) {
             warnings.accept("no node is in zone \"" + zone + "\"; it has no effect until one is");
+        } else if (!inside.contains(zone) && !InheritedRules.hasZoneLevels(catalog)) {
+            warnings.accept(
+                    "no node is in zone \"%s\"; it includes \"%s\" only under zone_levels = on"
+                            .formatted(zone, inside.getFirst()));
         }
     }
 

@@ -171,7 +171,6 @@ final class HostRulesOracleTest {
                         "password authentication failed for user",
                         "certificate authentication failed for user",
                         "connection requires a valid client certificate");
-        System.out.println("verdicts: " + verdicts);
     }
 
     /// Ends with broad rules, so that most logins get as far as a method.

@@ -99,12 +99,6 @@ class CronSimTest {
                                     """))
                     .as("each success has left a row, and each row comes from a recorded run")
                     .isEqualTo("true");
-            System.out.println(
-                    "seed "
-                            + world.seed()
-                            + ": "
-                            + query(
-                                    "SELECT left(return_message, 40), count(*) FROM cron.job_run_details GROUP BY 1 ORDER BY 1"));
         }
 
         private void awaitMoreRuns() {

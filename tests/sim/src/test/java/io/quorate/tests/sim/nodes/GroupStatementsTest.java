@@ -12,7 +12,9 @@ import io.quorate.region.SplitConfig;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SqlConversation;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import org.junit.jupiter.api.Test;
 
@@ -200,6 +202,26 @@ class GroupStatementsTest extends SqlOnNodes {
         assertThat(engines.policyOf(new NodeId(1)).replicasMax()).isEqualTo(5);
         run(1, "ALTER DATABASE quorate RESET ALL", "ALTER SYSTEM RESET replicas");
         assertThat(sql(2, inherited).lines()).contains("t 3 null us/a");
+    }
+
+    @Test
+    void zonesHaveLevelsOnceARuleOrTheSettingAsksForThem() {
+        assertThat(rules().cluster().hasLevels()).isFalse();
+        Map<String, Boolean> steps = new LinkedHashMap<>();
+        steps.put("ALTER TABLE t SET (leader_zone = 'eu/a')", false);
+        steps.put("ALTER TABLE t SET (replica_zones = eu)", true);
+        steps.put("ALTER SYSTEM SET zone_levels = off", false);
+        steps.put("ALTER SYSTEM RESET zone_levels", true);
+        steps.put("ALTER TABLE t RESET (replica_zones)", false);
+        steps.put("ALTER DATABASE quorate SET replica_zones = eu", true);
+        steps.put("ALTER DATABASE quorate RESET replica_zones", false);
+        steps.put("ALTER SYSTEM SET zone_levels = on", true);
+        steps.forEach((statement, hasLevels) -> {
+            run(1, statement);
+            assertThat(rules().distinct())
+                    .as(statement)
+                    .allMatch(rule -> rule.hasLevels() == hasLevels);
+        });
     }
 
     @Test

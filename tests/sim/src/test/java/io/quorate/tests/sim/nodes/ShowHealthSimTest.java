@@ -3,11 +3,17 @@ package io.quorate.tests.sim.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.internal.PlacementRule;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimDisk;
 import io.quorate.tests.sim.Cluster;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// SHOW HEALTH on three nodes, of which 1 and 3 share a zone.
@@ -59,6 +65,21 @@ final class ShowHealthSimTest extends SqlOnNodes {
         assertThat(health()).contains("health null degraded");
         run(1, "ALTER TABLE t RESET (replica_zones)");
         awaitRow("health null healthy");
+    }
+
+    /// Only a restore to a smaller cluster stores such a rule.
+    @Test
+    void aClusterWithFewerNodesThanARuleHasReplicasStaysHealthy() {
+        PlacementRules five =
+                new PlacementRules(
+                        List.of(), PlacementRule.DEFAULT.withReplicas(5), Map.of(), List.of());
+        List<RaftStore> stores =
+                Stream.of(1, 2, 3).map(id -> cluster.node(new NodeId(id)).raft()).toList();
+        stores.forEach(store -> store.regionPlacement().follow(() -> five));
+        world.runFor(Duration.ofSeconds(30));
+        assertThat(stores.stream().flatMap(store -> store.unmetRules().values().stream()))
+                .containsOnly("has 3 of 5 replicas");
+        assertThat(health()).contains("health null healthy");
     }
 
     private void awaitRow(String text) {

@@ -722,7 +722,13 @@ final class Features {
             if (g.chance(0.6)) {
                 g.schema
                         .placement()
-                        .add("ALTER TABLE " + table + g.oneOf(" SCATTER", " TRANSFER LEADER TO 2"));
+                        .add(
+                                "ALTER TABLE "
+                                        + table
+                                        + g.oneOf(
+                                                " SCATTER",
+                                                " TRANSFER LEADER TO 2",
+                                                " SET (leader_zone = zone2)"));
             }
         }
     }

@@ -151,6 +151,7 @@ final class ClusterDefaultsTest {
                         "ALTER SYSTEM SET log_statement = mod",
                         "ALTER SYSTEM SET hba_rules = 'host all all all md5'",
                         "ALTER SYSTEM SET login_throttle = off",
+                        "ALTER SYSTEM SET zone_levels = on",
                         "CREATE VIEW v AS TABLE pg_hba_file_rules",
                         "CREATE VIEW v AS TABLE pg_file_settings")) {
             assertThat(admin.query(statement)).as(statement).isEqualTo("ERROR 0A000");
