@@ -43,6 +43,13 @@ final class TrialRun {
                 AND f.setting NOT IN ('C.UTF-8', 'Etc/UTC', 'GMT')
             """;
 
+    /// Whether a value, with or without a unit, is the target's default.
+    private static final String IS_DEFAULT =
+            """
+            SELECT 1 FROM pg_settings WHERE name = ?
+                AND lower(?) IN (lower(boot_val), CASE setting WHEN boot_val THEN lower(current_setting(name)) END)
+            """;
+
     /// The names that ALTER ROLE ALL has set, which no dump has. Their values may be secrets.
     private static final String OF_ALL_ROLES =
             "SELECT split_part(setting, '=', 1) FROM pg_db_role_setting, unnest(setconfig) setting WHERE setdatabase = 0 AND setrole = 0";
@@ -137,10 +144,7 @@ final class TrialRun {
             return;
         }
         for (List<String> setting : from.rows(DEFAULTS)) {
-            if (!to.exists(
-                    "SELECT 1 FROM pg_settings WHERE name = ? AND lower(boot_val) = lower(?)",
-                    setting.get(0),
-                    setting.get(1))) {
+            if (!to.exists(IS_DEFAULT, setting.get(0), setting.get(1))) {
                 findings.add(
                         Kind.NOTE,
                         "a server-wide setting is not moved; set it with ALTER DATABASE if you need it",

@@ -9,6 +9,7 @@ import io.quorate.sql.script.Statements;
 import io.quorate.testing.DefaultTier;
 import io.quorate.testing.LongTier;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -175,6 +176,73 @@ class WholeFamiliesTest {
             assertThat(shown.getFirst()).isEqualTo(name).isIn(listed);
             assertThat(shown.getLast()).as(name).matches(nameAndForm[1]);
         }
+    }
+
+    @Test
+    void settingsHaveTheTypesUnitsAndBoundsOfPostgres15() throws Exception {
+        checkSettingTypes(15, Set.of("max_function_args"));
+    }
+
+    @Test
+    @LongTier
+    void settingsHaveTheTypesUnitsAndBoundsOfPostgres18() throws Exception {
+        // The first three keep their definitions of 15. The fourth depends on the platform.
+        checkSettingTypes(
+                18,
+                Set.of(
+                        "log_connections",
+                        "log_rotation_size",
+                        "maintenance_work_mem",
+                        "file_copy_method",
+                        "max_function_args"));
+    }
+
+    private void checkSettingTypes(int major, Set<String> different) throws Exception {
+        String query =
+                """
+                SELECT name, vartype, unit, enumvals, min_val, max_val FROM pg_settings
+                WHERE name NOT IN ('extension_destdir', 'server_version_num')
+                """;
+        Map<String, String> ours = new HashMap<>();
+        rows(answer(query)).forEach(row -> ours.put(row.split("\\|", 2)[0], row));
+        // A mechanism that is off may have a value beyond PostgreSQL's bounds.
+        List<String> widened =
+                rows(
+                        answer(
+                                "SELECT name FROM pg_settings WHERE context IN ('internal', 'postmaster') AND setting = '0' AND min_val = '0'"));
+        SoftAssertions softly = new SoftAssertions();
+        for (String row : PinnedCatalog.rows(major, "setting-types", query)) {
+            String name = row.split("\\|", 2)[0];
+            String expected =
+                    widened.contains(name) ? row.replaceFirst("\\|\\d+(\\|\\d+)$", "|0$1") : row;
+            if (!different.contains(name)) {
+                softly.assertThat(ours.get(name)).isEqualTo(expected);
+            }
+        }
+        softly.assertAll();
+    }
+
+    @Test
+    void everyListedValueFitsItsTypeAndMeansWhatShowPrints() {
+        String misfits =
+                """
+                SELECT name FROM pg_settings, unnest(ARRAY[setting, boot_val, reset_val]) v
+                WHERE name NOT IN ('data_directory_mode', 'log_min_messages') AND NOT CASE vartype
+                    WHEN 'bool' THEN v IN ('on', 'off')
+                    WHEN 'enum' THEN v = ANY (enumvals)
+                    WHEN 'integer' THEN v::bigint BETWEEN min_val::bigint AND max_val::bigint
+                    WHEN 'real' THEN v::float8 BETWEEN min_val::float8 AND max_val::float8
+                    ELSE unit IS NULL END
+                """;
+        assertThat(rows(answer(misfits))).isEmpty();
+        Statements.run(session, "SET client_min_messages = error");
+        String changed =
+                """
+                SELECT name FROM (SELECT name, setting, current_setting(name) AS shown FROM pg_settings
+                                  WHERE context = 'user' AND vartype IN ('integer', 'real') OFFSET 0) s
+                WHERE set_config(name, setting, true) <> shown
+                """;
+        assertThat(rows(answer(changed))).isEmpty();
     }
 
     @Test

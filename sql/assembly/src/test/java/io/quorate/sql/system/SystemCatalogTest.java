@@ -7,6 +7,7 @@ import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.Setting;
+import io.quorate.sql.catalog.SystemView.SettingType;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.part.SequencePosition;
@@ -171,9 +172,29 @@ class SystemCatalogTest {
     }
 
     private static List<@Nullable Object[]> rows(SystemView view, Schema of) {
-        Setting setting = new Setting("TimeZone", "UTC", "GMT", "UTC", "", "user", "session");
+        Setting setting =
+                new Setting(
+                        "TimeZone",
+                        SettingType.STRING,
+                        "UTC",
+                        "UTC",
+                        "GMT",
+                        "UTC",
+                        "",
+                        "user",
+                        "session");
         String rule = "host all all 10.0.0.0/8 reject";
-        Setting rules = new Setting("hba_rules", rule, "", rule, "", "sighup", "default");
+        Setting rules =
+                new Setting(
+                        "hba_rules",
+                        SettingType.STRING,
+                        rule,
+                        rule,
+                        "",
+                        rule,
+                        "",
+                        "sighup",
+                        "default");
         SystemContext context =
                 new SystemContext(
                         of,

@@ -195,15 +195,32 @@ public record SystemView(
 
     /// A setting of the session, for `pg_settings`.
     ///
+    /// @param shown the value as SHOW prints it; the other values are in the type's unit
     /// @param startValue what RESET goes back to
     /// @param context who may change it and when, in the words of `pg_settings`
     /// @param source where the value comes from, likewise
     public record Setting(
             String name,
+            SettingType type,
+            String shown,
             String value,
             String defaultValue,
             String startValue,
             String description,
             String context,
             String source) {}
+
+    /// The values that a setting can have.
+    ///
+    /// @param name `bool`, `enum`, `integer`, `real` or `string`
+    /// @param words the values of an `enum`
+    public record SettingType(
+            String name,
+            @Nullable String unit,
+            @Nullable String min,
+            @Nullable String max,
+            @Nullable List<String> words) {
+        public static final SettingType STRING = new SettingType("string", null, null, null, null);
+        public static final SettingType BOOL = new SettingType("bool", null, null, null, null);
+    }
 }

@@ -22,11 +22,16 @@ public final class LogSettings implements MonitorSettings {
     private static final String CONNECTIONS = "log_connections";
     public static final String STATEMENT = "log_statement";
     private static final ValueRule STATEMENTS = ValueRule.oneOf("none", "ddl", "mod", "all");
+    private static final ValueRule LEVELS =
+            ValueRule.oneOf(
+                            "debug5", "debug4", "debug3", "debug2", "debug1", "info", "notice",
+                            "warning", "error", "log", "fatal", "panic")
+                    .checkedBy(LogSettings::acceptLevel);
     private static final NumberRule DURATION = new NumberRule(true, "ms", -1, Integer.MAX_VALUE);
 
     static final List<SettingDefinition> DEFINITIONS =
             List.of(
-                    define(LEVEL, "warning", LogSettings::acceptLevel),
+                    define(LEVEL, "warning", LEVELS),
                     define(SLOW, "-1", DURATION),
                     define(RECORDED, RECORDED_MILLIS_DEFAULT + "ms", DURATION),
                     define(LOGGED, "sample", ValueRule.oneOf("off", "sample", "all")),
@@ -35,7 +40,7 @@ public final class LogSettings implements MonitorSettings {
 
     /// Those that PostgreSQL lets a superuser change for a session, with its rules.
     static final Map<String, ValueRule> OF_SESSIONS =
-            Map.of(LEVEL, LogSettings::acceptLevel, SLOW, DURATION, STATEMENT, STATEMENTS);
+            Map.of(LEVEL, LEVELS, SLOW, DURATION, STATEMENT, STATEMENTS);
 
     private final Supplier<@Nullable Catalog> catalog;
     private volatile long ownSlowMillis = -1;

@@ -41,6 +41,21 @@ public final class NodeSettings {
         }
     }
 
+    /// Describes a setting that [#with] returns.
+    static SettingDefinition define(String name, String value) {
+        ValueRule rule =
+                switch (name) {
+                    case "max_connections" -> NumberRule.count(1, SettingCatalog.PROCESSES_MAX);
+                    case "superuser_reserved_connections" ->
+                            NumberRule.count(0, SettingCatalog.PROCESSES_MAX);
+                    // A session without a socket has port 0.
+                    case "port" -> NumberRule.count(value.equals("0") ? 0 : 1, 65_535);
+                    case "ssl" -> ValueRule.bool();
+                    default -> ValueRule.Input::value;
+                };
+        return new SettingDefinition(name, value, SettingDefinition.Effect.READ_ONLY, rule);
+    }
+
     /// These settings together with those of one session.
     public Map<String, String> with(Map<String, String> ofSession) {
         Map<String, String> all = new HashMap<>(values);

@@ -3,8 +3,12 @@ package io.quorate.sql.session.setting;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.SystemView.SettingType;
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 record NumberRule(boolean isInteger, String unit, double min, double max) implements ValueRule {
     private static final Pattern NUMBER =
             Pattern.compile("([-+]?(?:\\d++\\.?\\d*+|\\.\\d++)(?:[eE][-+]?\\d++)?)\\s*(\\w*)");
+
+    private static final MathContext SIX_DIGITS = new MathContext(6, RoundingMode.HALF_EVEN);
 
     /// Largest first.
     private static final List<Unit> BYTES =
@@ -35,6 +41,11 @@ record NumberRule(boolean isInteger, String unit, double min, double max) implem
                     new Unit("us", 1));
 
     private record Unit(String name, long size) {}
+
+    /// A whole number without a unit.
+    static NumberRule count(int min, int max) {
+        return new NumberRule(true, "", min, max);
+    }
 
     @Override
     public String accept(Input input) {
@@ -58,12 +69,53 @@ record NumberRule(boolean isInteger, String unit, double min, double max) implem
         return plain(number);
     }
 
+    @Override
+    public SettingType type() {
+        return new SettingType(
+                isInteger ? "integer" : "real",
+                unit.isEmpty() ? null : unit,
+                listed(min),
+                listed(max),
+                null);
+    }
+
+    @Override
+    public String inBaseUnit(String accepted) {
+        // File modes are octal, and keep their leading zero.
+        if (isInteger && unit.isEmpty()) {
+            return accepted;
+        }
+        double number = exact(new Input("", accepted, accepted, _ -> {}));
+        // A fixed value may be a fraction of the unit, and 0 would mean "off".
+        return listed(isInteger && number > 0 ? Math.max(1, Math.rint(number)) : number);
+    }
+
+    /// Formats a number for `pg_settings`, which prints a real as C's `%g` does.
+    private String listed(double number) {
+        if (isInteger) {
+            return plain(number);
+        }
+        BigDecimal rounded = new BigDecimal(number).round(SIX_DIGITS).stripTrailingZeros();
+        int exponent = rounded.precision() - rounded.scale() - 1;
+        return exponent >= -4 && exponent < SIX_DIGITS.getPrecision()
+                ? rounded.toPlainString()
+                : String.format(
+                        Locale.ROOT,
+                        "%se%+03d",
+                        rounded.scaleByPowerOfTen(-exponent).toPlainString(),
+                        exponent);
+    }
+
     /// The amount, in this rule's unit, of a value that [#accept] returned.
     long amount(String accepted) {
         return accepted.equals("0") ? 0 : (long) parse(new Input("", accepted, accepted, _ -> {}));
     }
 
     private double parse(Input input) {
+        return isInteger ? Math.rint(exact(input)) : exact(input);
+    }
+
+    private double exact(Input input) {
         Matcher written = NUMBER.matcher((isMemory() ? input.value() : input.folded()).strip());
         if (!written.matches()) {
             throw input.invalid();
@@ -79,7 +131,7 @@ record NumberRule(boolean isInteger, String unit, double min, double max) implem
         if (Double.isInfinite(number)) {
             throw input.invalid();
         }
-        return isInteger ? Math.rint(number) : number;
+        return number;
     }
 
     private String validUnits() {

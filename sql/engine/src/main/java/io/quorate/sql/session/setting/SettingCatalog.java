@@ -5,6 +5,7 @@ import static io.quorate.sql.session.setting.ValueRule.oneOf;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
@@ -52,7 +53,21 @@ final class SettingCatalog {
                     "standard_conforming_strings",
                     "TimeZone");
 
+    /// PostgreSQL's bound for numbers of connections, workers and slots.
+    static final int PROCESSES_MAX = 262_143;
+
     private static final ValueRule TEXT = Input::value;
+    private static final NumberRule MILLIS = new NumberRule(true, "ms", 0, Integer.MAX_VALUE);
+
+    /// Lists PostgreSQL's bounds, and accepts longer times too.
+    private static final ValueRule ANY_MILLIS = MILLIS.checkedBy(TIMEOUT);
+
+    private static final NumberRule PROCESSES = NumberRule.count(0, PROCESSES_MAX);
+    private static final NumberRule FLOAT_DIGITS = NumberRule.count(-15, 3);
+    private static final ValueRule ISOLATION =
+            oneOf("serializable", "repeatable read", "read committed", "read uncommitted");
+    private static final ValueRule COMMIT_LEVELS =
+            oneOf("local", "remote_write", "remote_apply", "on", "off");
 
     /// By lower-case name, sorted.
     static final Map<String, SettingDefinition> ALL =
@@ -61,15 +76,8 @@ final class SettingCatalog {
     /// The other settings of PostgreSQL's server, by name. They never change, so sessions keep no copy.
     static final Map<String, SettingDefinition> FIXED =
             ResourceLines.table(SettingCatalog.class, "fixed-settings.tsv").stream()
-                    .collect(
-                            Collectors.toUnmodifiableMap(
-                                    row -> row[0],
-                                    row ->
-                                            new SettingDefinition(
-                                                    row[0],
-                                                    row.length > 1 ? row[1] : "",
-                                                    Effect.READ_ONLY,
-                                                    TEXT)));
+                    .map(row -> fromTable(row, Effect.READ_ONLY))
+                    .collect(Collectors.toUnmodifiableMap(SettingDefinition::name, each -> each));
 
     private final Map<String, SettingDefinition> definitions = new TreeMap<>();
 
@@ -80,17 +88,20 @@ final class SettingCatalog {
         applied(
                 "client_min_messages",
                 "notice",
-                oneOf(MESSAGE_LEVELS.toArray(String[]::new)).orWarn());
+                oneOf(
+                                "debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice",
+                                "warning", "error")
+                        .checkedBy(new ValueRule.Words(MESSAGE_LEVELS).orWarn()));
         applied(
                 "DateStyle",
                 "ISO, MDY",
                 input -> DateStyles.accept(input.value(), input.current()));
         applied("constraint_exclusion", "partition", oneOf("partition", "on", "off"));
         applied(Configuration.DEFAULT_SETTING, "pg_catalog.english", TEXT);
-        applied("ddl_read_wait", "30s", TIMEOUT);
+        applied("ddl_read_wait", "30s", ANY_MILLIS);
         // What DEFERRABLE asks for always holds: a read-only transaction cannot fail to serialize.
         applied("default_transaction_deferrable", "off", bool());
-        applied("default_transaction_isolation", "read committed", SettingCatalog::isolation);
+        applied("default_transaction_isolation", "read committed", ISOLATION);
         applied("default_transaction_read_only", "off", bool());
         applied("distributed_queries", "auto", oneOf("auto", "on", "off"));
         applied("enable_bitmapscan", "on", bool());
@@ -99,14 +110,14 @@ final class SettingCatalog {
         applied("enable_mergejoin", "on", bool());
         applied("enable_seqscan", "on", bool());
         applied("enable_tidscan", "on", bool());
-        applied("extra_float_digits", "1", SettingCatalog::floatDigits);
-        applied("idle_in_transaction_session_timeout", "0", TIMEOUT);
-        applied("idle_session_timeout", "0", TIMEOUT);
+        applied("extra_float_digits", "1", FLOAT_DIGITS.checkedBy(SettingCatalog::floatDigits));
+        applied("idle_in_transaction_session_timeout", "0", ANY_MILLIS);
+        applied("idle_session_timeout", "0", ANY_MILLIS);
         applied(
                 "IntervalStyle",
                 "postgres",
                 oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601"));
-        applied("lock_timeout", "0", TIMEOUT);
+        applied("lock_timeout", "0", ANY_MILLIS);
         applied(
                 Settings.SLOT_KEEP_TIME,
                 "1d",
@@ -123,16 +134,16 @@ final class SettingCatalog {
         applied(Settings.RESTRICTED_KINDS, "", SettingCatalog::relationKinds);
         applied("search_path", "\"$user\", public", TEXT);
         applied("statement_forwarding", "on", bool());
-        applied("statement_timeout", "0", TIMEOUT);
+        applied("statement_timeout", "0", ANY_MILLIS);
         applied(Settings.TEMP_FILE_LIMIT, "-1", FILE_LIMIT);
         applied("TimeZone", "UTC", input -> Zones.setting(input.value()));
         applied("tracing", "off", bool());
         applied("transaction_deferrable", "off", bool());
-        applied("transaction_isolation", "read committed", SettingCatalog::isolation);
+        applied("transaction_isolation", "read committed", ISOLATION);
         applied("transaction_mode", "pessimistic", oneOf("pessimistic", "optimistic"));
         applied("transaction_read_only", "off", bool());
-        applied("transaction_timeout", "0", TIMEOUT);
-        applied(Settings.SENDER_TIMEOUT, "1min", new NumberRule(true, "ms", 0, Integer.MAX_VALUE));
+        applied("transaction_timeout", "0", ANY_MILLIS);
+        applied(Settings.SENDER_TIMEOUT, "1min", MILLIS);
         applied("work_mem", "64MB", WORK_MEMORY);
 
         singleValue("array_nulls", "on", bool());
@@ -141,22 +152,32 @@ final class SettingCatalog {
         singleValue("default_with_oids", "off", bool());
         singleValue("allow_in_place_tablespaces", "off", bool());
         singleValue("allow_system_table_mods", "off", bool());
-        singleValue("backslash_quote", "safe_encoding", TEXT);
+        singleValue(
+                "backslash_quote",
+                "safe_encoding",
+                oneOf("safe_encoding", "on", "off").checkedBy(TEXT));
         singleValue("createrole_self_grant", "", TEXT);
         singleValue("exit_on_error", "off", bool());
         singleValue("ignore_checksum_failure", "off", bool());
         singleValue("lo_compat_privileges", "off", bool());
         singleValue("local_preload_libraries", "", TEXT);
-        singleValue("scram_iterations", "4096", TEXT);
+        singleValue(
+                "scram_iterations", "4096", NumberRule.count(1, Integer.MAX_VALUE).checkedBy(TEXT));
         singleValue("session_preload_libraries", "", TEXT);
         singleValue("timezone_abbreviations", "Default", TEXT);
         singleValue("zero_damaged_pages", "off", bool());
-        singleValue("password_encryption", "scram-sha-256", TEXT);
+        singleValue(
+                "password_encryption",
+                "scram-sha-256",
+                oneOf("md5", "scram-sha-256").checkedBy(TEXT));
         singleValue("quote_all_identifiers", "off", bool());
         applied(Settings.REPLICATION_ROLE, "origin", oneOf("origin", "replica", "local"));
         singleValue("standard_conforming_strings", "on", bool());
         // A level is a least guarantee. Every commit meets the strongest.
-        applied(Settings.SYNCHRONOUS_COMMIT, "on", SettingCatalog::commitLevel);
+        applied(
+                Settings.SYNCHRONOUS_COMMIT,
+                "on",
+                COMMIT_LEVELS.checkedBy(SettingCatalog::commitLevel));
         singleValue("transform_null_equals", "off", bool());
 
         applied("check_function_bodies", "on", bool());
@@ -171,38 +192,38 @@ final class SettingCatalog {
         alwaysDefault("xmloption", "content", oneOf("content", "document"));
 
         // The unit of relpages and of some settings.
-        readOnly("block_size", "8192");
-        readOnly("in_hot_standby", "off");
-        readOnly("integer_datetimes", "on");
-        readOnly("is_superuser", "on");
-        readOnly("lc_collate", "C");
-        readOnly("lc_ctype", "C");
-        readOnly("max_identifier_length", "63");
-        readOnly("max_index_keys", "32");
-        readOnly("max_prepared_transactions", "0");
+        constant("block_size", 8192);
+        readOnly("in_hot_standby", "off", bool());
+        readOnly("integer_datetimes", "on", bool());
+        readOnly("is_superuser", "on", bool());
+        readOnly("lc_collate", "C", TEXT);
+        readOnly("lc_ctype", "C", TEXT);
+        constant("max_identifier_length", 63);
+        constant("max_index_keys", 32);
+        readOnly("max_prepared_transactions", "0", PROCESSES);
 
-        readOnly("server_encoding", "UTF8");
-        readOnly("server_version", "15.0");
-        readOnly("server_version_num", "150000");
+        readOnly("server_encoding", "UTF8", TEXT);
+        readOnly("server_version", "15.0", TEXT);
+        readOnly("server_version_num", "150000", versionNumbers());
         // Consumers of logical replication read these before they start.
-        readOnly("data_directory_mode", "0700");
-        readOnly("max_replication_slots", Integer.toString(SlotStore.SLOTS_MAX));
+        readOnly("data_directory_mode", "0700", NumberRule.count(0, 511));
+        readOnly("max_replication_slots", Integer.toString(SlotStore.SLOTS_MAX), PROCESSES);
         // A slot is limited by max_slot_keep_time, not by size.
-        readOnly("max_slot_wal_keep_size", "-1");
-        readOnly("max_wal_senders", Integer.toString(SlotStore.SLOTS_MAX));
-        readOnly("wal_level", "logical");
+        readOnly("max_slot_wal_keep_size", "-1", new NumberRule(true, "MB", -1, Integer.MAX_VALUE));
+        readOnly("max_wal_senders", Integer.toString(SlotStore.SLOTS_MAX), PROCESSES);
+        readOnly("wal_level", "logical", oneOf("minimal", "replica", "logical"));
         // A subscription has one worker, and there are no others.
         for (String limit :
                 List.of(
                         "max_active_replication_origins",
                         "max_logical_replication_workers",
                         "max_worker_processes")) {
-            readOnly(limit, Integer.toString(SubscriptionChanges.SUBSCRIPTIONS_MAX));
+            readOnly(limit, Integer.toString(SubscriptionChanges.SUBSCRIPTIONS_MAX), PROCESSES);
         }
 
         ClusterSettings.ALL.values().forEach(this::add);
         ResourceLines.table(SettingCatalog.class, "settings-without-effect.tsv")
-                .forEach(row -> add(tuningSetting(row)));
+                .forEach(row -> add(fromTable(row, Effect.NONE)));
     }
 
     private void applied(String name, String value, ValueRule rule) {
@@ -217,15 +238,19 @@ final class SettingCatalog {
         add(new SettingDefinition(name, value, Effect.ALWAYS_DEFAULT, rule));
     }
 
-    private void readOnly(String name, String value) {
-        add(new SettingDefinition(name, value, Effect.READ_ONLY, TEXT));
+    private void readOnly(String name, String value, ValueRule rule) {
+        add(new SettingDefinition(name, value, Effect.READ_ONLY, rule));
+    }
+
+    private void constant(String name, int value) {
+        readOnly(name, Integer.toString(value), NumberRule.count(value, value));
     }
 
     private void add(SettingDefinition definition) {
         definitions.put(definition.name().toLowerCase(Locale.ROOT), definition);
     }
 
-    private static SettingDefinition tuningSetting(String[] fields) {
+    private static SettingDefinition fromTable(String[] fields, Effect effect) {
         ValueRule rule =
                 switch (fields[2]) {
                     case "bool" -> bool();
@@ -238,7 +263,13 @@ final class SettingCatalog {
                                     Double.parseDouble(fields[4]),
                                     Double.parseDouble(fields[5]));
                 };
-        return new SettingDefinition(fields[0], fields[1], Effect.NONE, rule);
+        return new SettingDefinition(fields[0], fields[1], effect, rule);
+    }
+
+    private static NumberRule versionNumbers() {
+        PostgresVersion[] versions = PostgresVersion.values();
+        return NumberRule.count(
+                versions[0].major() * 10_000, versions[versions.length - 1].major() * 10_000);
     }
 
     /// Only the letters and digits of the name count: asyncpg sends `'utf-8'`, quotes included.
@@ -256,7 +287,7 @@ final class SettingCatalog {
     /// Text that is not a number is an error; a number out of range is only a warning.
     private static String floatDigits(Input input) {
         new NumberRule(true, "", -Double.MAX_VALUE, Double.MAX_VALUE).accept(input);
-        return new NumberRule(true, "", -15, 3).orWarn().accept(input);
+        return FLOAT_DIGITS.orWarn().accept(input);
     }
 
     private static String relationKinds(Input input) {
@@ -279,17 +310,6 @@ final class SettingCatalog {
 
     private static String commitLevel(Input input) {
         String truth = ValueRule.onOrOff(input.folded());
-        return truth != null
-                ? truth
-                : oneOf("local", "remote_write", "remote_apply", "on", "off").accept(input);
-    }
-
-    private static String isolation(Input input) {
-        return switch (input.folded()) {
-            case "read committed", "read uncommitted", "repeatable read", "serializable" ->
-                    input.folded();
-
-            default -> throw input.invalid();
-        };
+        return truth != null ? truth : COMMIT_LEVELS.accept(input);
     }
 }

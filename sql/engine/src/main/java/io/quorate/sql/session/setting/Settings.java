@@ -148,11 +148,7 @@ public final class Settings {
     public Settings(Map<String, String> readOnly, Consumer<Notice> notices, MemoryAccount account) {
         memory = account.open("a setting");
         this.notices = notices;
-        readOnly.forEach((name, value) ->
-                definitions.put(
-                        name,
-                        new SettingDefinition(
-                                name, value, Effect.READ_ONLY, ValueRule.Input::value)));
+        readOnly.forEach((name, value) -> definitions.put(name, NodeSettings.define(name, value)));
         definitions.forEach((key, definition) -> values.put(key, definition.defaultValue()));
     }
 
@@ -235,7 +231,7 @@ public final class Settings {
 
     private void replaceReadOnly(String name, String value) {
         definitions.put(
-                name, new SettingDefinition(name, value, Effect.READ_ONLY, ValueRule.Input::value));
+                name, new SettingDefinition(name, value, Effect.READ_ONLY, define(name).rule()));
         change(name, value);
     }
 
@@ -620,17 +616,25 @@ public final class Settings {
         }
         all.keySet().removeIf(key -> !mayRead(key));
         List<Setting> listed = new ArrayList<>();
-        all.forEach((key, each) ->
-                listed.add(
-                        new Setting(
-                                each.name(),
-                                require(key),
-                                each.defaultValue(),
-                                effective(key, resetValue(key)),
-                                each.description(),
-                                contextOf(key, each),
-                                sourceOf(key).shown())));
+        all.forEach((key, each) -> listed.add(describe(key, each)));
         return listed;
+    }
+
+    private Setting describe(String key, SettingDefinition definition) {
+        ValueRule rule = definition.rule();
+        String shown = require(key);
+        String afterReset =
+                definition.effect() == Effect.READ_ONLY ? shown : effective(key, resetValue(key));
+        return new Setting(
+                definition.name(),
+                rule.type(),
+                shown,
+                rule.inBaseUnit(shown),
+                rule.inBaseUnit(definition.defaultValue()),
+                rule.inBaseUnit(afterReset),
+                definition.description(),
+                contextOf(key, definition),
+                sourceOf(key).shown());
     }
 
     private SettingSource sourceOf(String key) {
@@ -651,11 +655,23 @@ public final class Settings {
         return onCommit.containsKey(key) || choices.getOrDefault(key, chosen.contains(key));
     }
 
+    /// Says how the setting is changed here, in the words of `pg_settings.context`.
     private static String contextOf(String key, SettingDefinition definition) {
-        if (definition.effect() == Effect.READ_ONLY) {
-            return "internal";
+        if (key.equals(REPLICATION_ROLE)
+                || key.equals(TEMP_FILE_LIMIT)
+                || LogSettings.OF_SESSIONS.containsKey(key)) {
+            return "superuser";
         }
-        return key.equals(REPLICATION_ROLE) || key.equals(TEMP_FILE_LIMIT) ? "superuser" : "user";
+        if (definition.effect() != Effect.READ_ONLY) {
+            return "user";
+        }
+        if (ClusterSettings.contains(key)) {
+            return "sighup";
+        }
+        // What neither catalog defines comes from the options of the node.
+        boolean isOfNode =
+                !SettingCatalog.ALL.containsKey(key) && !SettingCatalog.FIXED.containsKey(key);
+        return isOfNode ? "postmaster" : "internal";
     }
 
     /// Grows with every change, so that derived values can be cached.

@@ -2,6 +2,7 @@ package io.quorate.sql.session.setting;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.SystemView.SettingType;
 import io.quorate.sql.internal.login.HostRules;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +13,70 @@ import org.jspecify.annotations.Nullable;
 interface ValueRule {
     /// Throws INVALID_PARAMETER_VALUE, or FEATURE_NOT_SUPPORTED for a value that only PostgreSQL implements.
     String accept(Input input);
+
+    /// Describes the values for `pg_settings`.
+    default SettingType type() {
+        return SettingType.STRING;
+    }
+
+    /// Converts a value that [#accept] returned to the form of `pg_settings`, where a number has no unit.
+    default String inBaseUnit(String accepted) {
+        return accepted;
+    }
+
+    /// A rule that checks values with `check`, and describes them as `model` does.
+    record Described(ValueRule check, ValueRule model) implements ValueRule {
+        @Override
+        public String accept(Input input) {
+            return check.accept(input);
+        }
+
+        @Override
+        public SettingType type() {
+            return model.type();
+        }
+
+        @Override
+        public String inBaseUnit(String accepted) {
+            return model.inBaseUnit(accepted);
+        }
+    }
+
+    /// Accepts one of some words, in any letter case.
+    record Words(List<String> allowed) implements ValueRule {
+        @Override
+        public String accept(Input input) {
+            if (!allowed.contains(input.folded())) {
+                throw input.invalid()
+                        .withHint("Available values: " + String.join(", ", allowed) + ".");
+            }
+            return input.folded();
+        }
+
+        @Override
+        public SettingType type() {
+            return new SettingType("enum", null, null, null, allowed);
+        }
+    }
+
+    /// Accepts any unambiguous prefix of a truth value.
+    record Truth() implements ValueRule {
+        @Override
+        public String accept(Input input) {
+            String truth = onOrOff(input.folded());
+            if (truth == null) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_PARAMETER_VALUE,
+                        "parameter \"" + input.name() + "\" requires a Boolean value");
+            }
+            return truth;
+        }
+
+        @Override
+        public SettingType type() {
+            return SettingType.BOOL;
+        }
+    }
 
     /// @param current the value that is being replaced
     /// @param warnings receives the problems that do not fail the statement
@@ -28,27 +93,11 @@ interface ValueRule {
     }
 
     static ValueRule oneOf(String... words) {
-        List<String> allowed = List.of(words);
-        return input -> {
-            if (!allowed.contains(input.folded())) {
-                throw input.invalid()
-                        .withHint("Available values: " + String.join(", ", allowed) + ".");
-            }
-            return input.folded();
-        };
+        return new Words(List.of(words));
     }
 
-    /// Accepts any unambiguous prefix of a truth value.
     static ValueRule bool() {
-        return input -> {
-            String truth = onOrOff(input.folded());
-            if (truth == null) {
-                throw new QuorateException(
-                        ErrorCode.INVALID_PARAMETER_VALUE,
-                        "parameter \"" + input.name() + "\" requires a Boolean value");
-            }
-            return truth;
-        };
+        return new Truth();
     }
 
     /// Accepts lines in the syntax of `pg_hba.conf`, and keeps them as they are written.
@@ -70,7 +119,7 @@ interface ValueRule {
 
     /// Refuses every valid value but one.
     default ValueRule only(String supported) {
-        return input -> {
+        return checkedBy(input -> {
             if (!accept(input).equalsIgnoreCase(supported)) {
                 throw new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
@@ -78,18 +127,23 @@ interface ValueRule {
                                 .formatted(input.name(), input.value()));
             }
             return supported;
-        };
+        });
     }
 
     /// Ignores an invalid value with a warning, for settings where existing programs may rely on success.
     default ValueRule orWarn() {
-        return input -> {
+        return checkedBy(input -> {
             try {
                 return accept(input);
             } catch (QuorateException invalid) {
                 input.warnings().accept(invalid.message() + "; the value is ignored");
                 return input.current();
             }
-        };
+        });
+    }
+
+    /// Keeps this rule's description, and lets another rule decide what is accepted.
+    default ValueRule checkedBy(ValueRule check) {
+        return new Described(check, this);
     }
 }

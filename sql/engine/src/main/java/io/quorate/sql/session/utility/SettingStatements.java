@@ -244,7 +244,7 @@ final class SettingStatements {
         if (name.equals("all")) {
             settings.listed()
                     .forEach(each ->
-                            rows.add(new Object[] {each.name(), each.value(), each.description()}));
+                            rows.add(new Object[] {each.name(), each.shown(), each.description()}));
         } else {
             rows.add(new Object[] {settings.require(name)});
         }

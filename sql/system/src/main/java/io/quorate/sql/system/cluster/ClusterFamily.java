@@ -336,13 +336,18 @@ public final class ClusterFamily {
 
     private static void settings(SystemContext context, RowSet rows) {
         for (Setting setting : context.settings().get()) {
+            List<String> words = setting.type().words();
             rows.row()
                     .set("name", setting.name())
                     .set("setting", setting.value())
+                    .set("unit", setting.type().unit())
                     .set("category", "Quorate")
                     .set("short_desc", setting.description())
                     .set("context", setting.context())
-                    .set("vartype", "string")
+                    .set("vartype", setting.type().name())
+                    .set("min_val", setting.type().min())
+                    .set("max_val", setting.type().max())
+                    .set("enumvals", words == null ? null : SqlArray.of(SqlType.TEXT, words))
                     .set("source", setting.source())
                     .set("boot_val", setting.defaultValue())
                     .set("reset_val", setting.startValue())

@@ -42,18 +42,18 @@ final class ClusterDefaultsTest {
                         "ROLE ann IN DATABASE quorate");
         List<String> shown =
                 List.of(
-                        "1s|1s|configuration file",
-                        "2s|2s|global",
-                        "3s|3s|database",
-                        "4s|4s|user",
-                        "5s|5s|database user");
+                        "1000|1000|configuration file",
+                        "2000|2000|global",
+                        "3000|3000|database",
+                        "4000|4000|user",
+                        "5000|5000|database user");
         for (int i = 0; i < levels.size(); i++) {
             admin.run("ALTER " + levels.get(i) + " SET lock_timeout = " + (i + 1) * 1_000);
             assertThat(logIn("ann", Map.of()).query(TIMEOUT)).isEqualTo(shown.get(i));
         }
         Connection ann = logIn("ann", Map.of("lock_timeout", "6s"));
-        assertThat(ann.query("SET lock_timeout = 0; " + TIMEOUT)).isEqualTo("0|6s|session");
-        assertThat(ann.query("RESET ALL; " + TIMEOUT)).isEqualTo("6s|6s|client");
+        assertThat(ann.query("SET lock_timeout = 0; " + TIMEOUT)).isEqualTo("0|6000|session");
+        assertThat(ann.query("RESET ALL; " + TIMEOUT)).isEqualTo("6000|6000|client");
         assertThat(
                         ann.query(
                                 "SELECT unnest(setconfig) FROM pg_db_role_setting WHERE setrole = 0 AND setdatabase = 0"))
@@ -84,11 +84,11 @@ final class ClusterDefaultsTest {
         admin.run(
                 "ALTER SYSTEM SET lock_timeout = '1s'; ALTER SYSTEM SET app.tier = gold; ALTER ROLE ALL SET work_mem = '8MB'");
         for (Connection each : List.of(admin, follows, undid)) {
-            assertThat(each.query(TIMEOUT)).isEqualTo("1s|1s|configuration file");
+            assertThat(each.query(TIMEOUT)).isEqualTo("1000|1000|configuration file");
         }
         assertThat(follows.query("SELECT current_setting('app.tier'), current_setting('work_mem')"))
                 .isEqualTo("gold|64MB");
-        assertThat(chose.query(TIMEOUT)).isEqualTo("0|1s|session");
+        assertThat(chose.query(TIMEOUT)).isEqualTo("0|1000|session");
         assertThat(inBlock.query("SHOW lock_timeout")).isEqualTo("0");
         assertThat(inBlock.query("COMMIT; SHOW lock_timeout")).isEqualTo("1s");
         assertThat(chose.query("DISCARD ALL; SHOW lock_timeout")).isEqualTo("1s");
