@@ -55,11 +55,13 @@ import io.quorate.sql.session.state.SessionPositions;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.StandbyGuard;
+import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -141,6 +143,12 @@ final class SessionParts implements AutoCloseable {
                                 .extension(AvailableExtension.VECTOR.sqlName())
                         != null);
         notices.undoOnRetry(transactions.undo());
+        transactions
+                .undo()
+                .register(
+                        Set.of(UndoLog.Scope.ROW_RETRY, UndoLog.Scope.SCHEMA_RETRY),
+                        settings.random()::state,
+                        settings.random()::restore);
         SessionPositions positions =
                 new SessionPositions(
                         services.schemas()::newId,

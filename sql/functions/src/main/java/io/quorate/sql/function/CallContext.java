@@ -56,6 +56,11 @@ public interface CallContext {
 
     RandomSource random();
 
+    /// The next value of SQL's `random()`, which alone follows `setseed`.
+    default double nextRandom() {
+        return random().nextDouble();
+    }
+
     /// The value of a setting as SHOW prints it, or null where there is no such setting.
     @Nullable String setting(String name);
 

@@ -225,6 +225,17 @@ record StatementCalls(
     }
 
     @Override
+    public double nextRandom() {
+        Settings settings = session().settings();
+        if (!settings.isSeeded(transactions().starter().isDelegate())) {
+            return random().nextDouble();
+        }
+        functions.routines().noteSessionRead();
+        requireGateway();
+        return settings.random().next();
+    }
+
+    @Override
     public @Nullable String setting(String name) {
         functions.routines().noteSessionRead();
         if (!Settings.isCustom(name)

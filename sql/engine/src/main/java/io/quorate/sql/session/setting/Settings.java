@@ -51,6 +51,14 @@ public final class Settings {
     static final String TEMP_FILE_LIMIT = "temp_file_limit";
     static final String RESTRICTED_KINDS = "restrict_nonsystem_relation_kind";
 
+    /// Seeds `random()`. It keeps no value, so it is not listed and takes no default.
+    private static final String SEED = "seed";
+
+    private static final NumberRule SEEDS = new NumberRule(false, "", -1, 1);
+
+    /// Tells a delegate that the gateway's session is seeded.
+    private static final String IS_SEEDED = "quorate.is_seeded";
+
     /// Settings that concern the connection or its waits. A delegate has values of its own.
     private static final Set<String> OF_GATEWAY =
             Set.of(
@@ -75,6 +83,7 @@ public final class Settings {
 
     private final Map<String, SettingDefinition> definitions = new TreeMap<>(SettingCatalog.ALL);
     private final Consumer<Notice> notices;
+    private final SeededRandom random = new SeededRandom();
 
     // Keyed by lower-case name. Their order has no effect.
     private final Map<String, String> startValues = new HashMap<>();
@@ -181,6 +190,15 @@ public final class Settings {
     /// Whether a custom setting has one of the usual spellings of true.
     public boolean isOn(String customName) {
         return List.of("on", "true", "yes", "1").contains(key(values.getOrDefault(customName, "")));
+    }
+
+    public SeededRandom random() {
+        return random;
+    }
+
+    /// Whether `random()` follows a seed. In a delegate, that is the seed of the gateway's session.
+    public boolean isSeeded(boolean isDelegate) {
+        return isDelegate ? values.containsKey(IS_SEEDED) : random.isSeeded();
     }
 
     /// Tells whether the database has the extension that defines the [VectorSettings].
@@ -381,6 +399,8 @@ public final class Settings {
             followPostgresVersion();
         } else if (key.equals(IN_HOT_STANDBY)) {
             followStandby();
+        } else if (key.equals(SEED)) {
+            return "unavailable";
         }
         if (!mayRead(key)) {
             throw new QuorateException(
@@ -424,6 +444,15 @@ public final class Settings {
     /// @param local whether the change ends with the transaction
     public void set(String name, @Nullable String value, boolean local, Phase phase) {
         if (skipsLogSetting(name, value)) {
+            return;
+        }
+        if (key(name).equals(SEED)) {
+            if (value != null) {
+                random.seed(
+                        Double.parseDouble(
+                                SEEDS.accept(new ValueRule.Input(SEED, value, "", _ -> {}))));
+                forDelegate = null;
+            }
             return;
         }
         SettingDefinition definition = defineForStatement(name);
@@ -576,6 +605,9 @@ public final class Settings {
             for (String mode : TRANSACTION_MODES) {
                 String value = changed.remove(mode);
                 changed.compute("default_" + mode, (_, _) -> value);
+            }
+            if (random.isSeeded()) {
+                changed.put(IS_SEEDED, "on");
             }
             forDelegate = Collections.unmodifiableSortedMap(changed);
         }

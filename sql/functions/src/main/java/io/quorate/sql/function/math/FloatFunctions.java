@@ -5,10 +5,13 @@ import static io.quorate.sql.function.registry.Args.floatAt;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeText;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoublePredicate;
 import java.util.function.DoubleUnaryOperator;
@@ -33,8 +36,21 @@ public final class FloatFunctions {
         rounding(registry);
         powers(registry);
         angles(registry);
-        registry.function("drandom", (c, a) -> c.random().nextDouble());
+        registry.function("drandom", (c, a) -> c.nextRandom());
+        registry.function("setseed", (c, a) -> setSeed(c, doubleAt(a, 0)));
         registry.function("width_bucket_float8", (c, a) -> widthBucket(a));
+    }
+
+    private static String setSeed(CallContext context, double seed) {
+        if (Double.isNaN(seed) || Math.abs(seed) > 1) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "setseed parameter %s is out of allowed range [-1,1]"
+                            .formatted(
+                                    TypeText.encode(SqlType.FLOAT8, seed, SessionFormat.DEFAULT)));
+        }
+        context.changeSetting("seed", Double.toString(seed), false);
+        return "";
     }
 
     /// float4 with float4 is reckoned as float4.
