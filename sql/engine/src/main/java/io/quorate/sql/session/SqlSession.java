@@ -267,7 +267,7 @@ public final class SqlSession
         followSystemDefaults();
         memory.forgetUnnamed();
         memory.endStatements();
-        activity.receives(sql);
+        activity.receivesScript(sql);
         noteStatement(sql);
         List<ScriptStatement> only = cachedPlans.findScript(sql, startTimeout);
         if (only != null) {

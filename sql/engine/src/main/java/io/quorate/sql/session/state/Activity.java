@@ -37,6 +37,9 @@ public final class Activity {
     private volatile Moment moment;
     private volatile @Nullable IndexProgress progress;
 
+    /// The whole text of the simple query that is running, which may have several statements.
+    private @Nullable String script;
+
     /// Of the clock's nanoseconds; what is null has not been.
     private record Moment(
             State state,
@@ -71,7 +74,7 @@ public final class Activity {
         if (!isInRoutine.getAsBoolean()) {
             Demotion.reset();
             startTimeout();
-            receives(text);
+            showQuery(script == null ? text : script);
             SessionLocks locks = session.transactions().locks();
             claim.beginStatement(locks.mark() > 0 || locks.holdsAdvisoryLocks());
         }
@@ -82,13 +85,35 @@ public final class Activity {
         cancels.limit(settings.forStatements().timeoutMillis() * 1_000_000);
     }
 
-    /// The client has sent a statement. Does nothing if it is the active one already.
+    /// The client has sent a statement.
     public void receives(String text) {
+        script = null;
+        showQuery(text);
+    }
+
+    /// The client has sent a simple query. Its whole text is shown until all its statements have run.
+    public void receivesScript(String text) {
+        script = text;
+        showQuery(text);
+    }
+
+    /// Keeps the times if the query is the active one already.
+    private void showQuery(String text) {
         session.setCurrentQuery(text);
         String query =
                 text.length() > QUERY_CHARACTERS ? text.substring(0, QUERY_CHARACTERS) : text;
         Moment last = moment;
         if (last.state() == State.ACTIVE && last.query().equals(query)) {
+            if (!last.application().equals(application())) {
+                moment =
+                        new Moment(
+                                State.ACTIVE,
+                                last.sinceNanos(),
+                                last.transactionNanos(),
+                                last.queryNanos(),
+                                query,
+                                application());
+            }
             return;
         }
         long nowNanos = clock.nanos();
@@ -105,6 +130,7 @@ public final class Activity {
 
     /// The client has its answer.
     public void rests(TransactionStatus status) {
+        script = null;
         session.setCurrentQuery("");
         Moment last = moment;
         State state =
