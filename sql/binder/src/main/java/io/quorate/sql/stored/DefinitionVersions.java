@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.TableExpression.Join;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
@@ -18,9 +19,11 @@ public final class DefinitionVersions {
     private static final Map<String, Integer> LATER_VIEWS =
             Map.of("pg_file_settings", 6, "pg_hba_file_rules", 6);
 
+    private static final int USING_ALIAS_SINCE = 6;
+
     private DefinitionVersions() {}
 
-    /// Throws 0A000 if the tree uses a function, an operator, a type or a system view of a later cluster version.
+    /// Throws 0A000 if the tree uses a function, an operator, a type, a system view or syntax of a later cluster version.
     public static void check(Node tree, Resolution resolution, int clusterVersion) {
         RequiredVersion.check(
                 clusterVersion,
@@ -38,6 +41,9 @@ public final class DefinitionVersions {
         }
         if (resolution.relations.get(node) instanceof SystemView view) {
             required.add(LATER_VIEWS.getOrDefault(view.name(), 0), "the view " + view.name());
+        }
+        if (node instanceof Join join && join.usingAlias() != null) {
+            required.add(USING_ALIAS_SINCE, "an alias of USING");
         }
         if (node instanceof TypeName name && !resolution.userTypes.containsKey(name)) {
             SqlType type = Types.byName(name.name().last());

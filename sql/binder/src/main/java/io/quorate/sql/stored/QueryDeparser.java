@@ -255,6 +255,14 @@ final class QueryDeparser {
         if (element instanceof Join join) {
             name(join.left(), renamed);
             name(join.right(), renamed);
+            Name usingAlias = join.usingAlias();
+            if (usingAlias != null) {
+                // The columns of USING always keep their names.
+                RangeEntry shared = resolution.entryOf(usingAlias);
+                ColumnAliases.Names columns =
+                        new ColumnAliases.Names(shared.columnNames(), List.of());
+                shown.put(shared, new Shown(unique(shared.name(), shared), columns));
+            }
         }
         RangeEntry entry = resolution.entries.get(element);
         if (entry != null) {
@@ -408,11 +416,16 @@ final class QueryDeparser {
                         join.right(),
                         condition,
                         using,
-                        join.usingAlias(),
+                        usingAlias((Join) element),
                         alias,
                         0);
             }
         };
+    }
+
+    private @Nullable Name usingAlias(Join join) {
+        Name written = join.usingAlias();
+        return written == null ? null : new Name(shown(resolution.entryOf(written)).name(), 0);
     }
 
     private @Nullable TableAlias alias(TableExpression element) {

@@ -179,7 +179,7 @@ public final class Resolution {
         outputNames.put(item, name);
     }
 
-    /// @param element an item of FROM, the name of a change's target, or ON CONFLICT for `excluded`
+    /// @param element an item of FROM, the alias of a USING clause, the name of a change's target, or ON CONFLICT for `excluded`
     public void entry(Node element, RangeEntry entry) {
         entries.put(element, entry);
     }

@@ -12,15 +12,20 @@ import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateView;
 import io.quorate.sql.parse.ast.Option;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TableExpression.TableReference;
+import io.quorate.sql.parse.ast.With;
+import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.collation.Derivation;
@@ -41,13 +46,15 @@ final class Views {
 
     /// @param place the schema where the view goes
     void create(CreateView statement, String place, DdlSession session) {
-        if (statement.recursive()) {
-            throw DdlErrors.unsupported("CREATE RECURSIVE VIEW", statement.position());
-        }
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();
         String name = statement.name().last();
-        BoundView bound = session.definitions().view(statement.query());
+        BoundView bound =
+                session.definitions()
+                        .view(
+                                statement.recursive()
+                                        ? recursiveQuery(statement)
+                                        : statement.query());
         bound.query()
                 .sources()
                 .forEach(source -> changes.lock(DdlLock.KEEP_DEFINITION, source.oid()));
@@ -73,6 +80,43 @@ final class Views {
         changes.put(withUpdatable(withOptions(view, statement.options(), false), session));
         // Once more as it will be read: it must not be inside itself.
         session.definitions().query(view.query());
+    }
+
+    /// Returns `WITH RECURSIVE name (columns) AS (query) SELECT columns FROM name`.
+    private static Query recursiveQuery(CreateView statement) {
+        int position = statement.position();
+        if (statement.checkOption() != ObjectStatement.CheckOption.NONE) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "WITH CHECK OPTION not supported on recursive views");
+        }
+        String name = statement.name().last();
+        With.CommonTable table =
+                new With.CommonTable(
+                        new Name(name, position),
+                        statement.columns(),
+                        With.Materialization.DEFAULT,
+                        statement.query(),
+                        null,
+                        null);
+        Query select =
+                Statements.selectColumns(
+                        statement.columns().stream().map(Name::text).toList(),
+                        new TableReference(
+                                new QualifiedName(List.of(name), position),
+                                false,
+                                null,
+                                null,
+                                position));
+        return new Query(
+                new With(true, List.of(table), position),
+                select.body(),
+                List.of(),
+                null,
+                false,
+                null,
+                List.of(),
+                position);
     }
 
     static void renameColumn(

@@ -225,7 +225,7 @@ final class CompoundBinder {
         List<Expr> elements = common(array.elements(), "ARRAY");
         new Domains(expressions.binding()).declareArray(array, array.elements());
         SqlType element = typeOf(elements);
-        SqlType type = element.isArray() ? element : SqlType.arrayOf(element);
+        SqlType type = element.kind() == TypeKind.ARRAY ? element : SqlType.arrayOf(element);
         if (type == null) {
             throw Errors.error(
                     ErrorCode.UNDEFINED_OBJECT,

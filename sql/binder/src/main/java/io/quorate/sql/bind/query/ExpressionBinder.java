@@ -347,9 +347,20 @@ public final class ExpressionBinder {
                             ? castTo(type, each, position)
                             : bind(each));
         }
-        SqlType target = elements.stream().anyMatch(each -> each.type().isArray()) ? type : element;
+        SqlType target =
+                elements.stream().anyMatch(each -> isSubarray(each, element, position))
+                        ? type
+                        : element;
         elements.replaceAll(each -> coercer.to(each, target, CastContext.EXPLICIT, position));
         return new Expr.ArrayOf(elements, type);
+    }
+
+    /// An `oidvector` or `int2vector` is one element, unless it has no cast to the element type.
+    private boolean isSubarray(Expr value, SqlType element, int position) {
+        return value.type().kind() == TypeKind.ARRAY
+                || (value.type().kind() == TypeKind.VECTOR
+                        && coercer.toOrNull(value, element, CastContext.EXPLICIT, position)
+                                == null);
     }
 
     private Expr collate(Expression.Collate collate) {

@@ -44,9 +44,6 @@ final class JoinBinder {
     }
 
     Item bind(TableExpression.Join join, Scope base) {
-        if (join.usingAlias() != null) {
-            throw Errors.unsupported("an alias of USING", join.usingAlias().position());
-        }
         Item left = from.leftOf(join.left(), base);
         Item right = from.rightOf(join.right(), base, left);
         FromBinder.checkNames(left, right, join.right().position());
@@ -79,6 +76,10 @@ final class JoinBinder {
             joined = using(kind, left, right, shared);
         } else if (!join.using().isEmpty()) {
             joined = using(kind, left, right, join.using());
+            Name usingAlias = join.usingAlias();
+            if (usingAlias != null) {
+                joined = withUsingAlias(joined, usingAlias, join.using().size());
+            }
         } else {
             joined = from.joined(kind, left, right, Expr.Constant.TRUE);
             Expression condition = join.condition();
@@ -195,6 +196,25 @@ final class JoinBinder {
         columns.addAll(restLeft);
         columns.addAll(restRight);
         return joined.withNames(joined.tables(), columns);
+    }
+
+    /// Adds a table of the shared columns alone. It hides no other name.
+    private Item withUsingAlias(Item joined, Name alias, int sharedCount) {
+        List<Scope.Column> shared =
+                joined.columns().subList(0, sharedCount).stream()
+                        .map(column -> column.renamed(column.name(), alias.text()))
+                        .toList();
+        Item named =
+                RangeTable.recorded(
+                        binding,
+                        alias,
+                        joined.withNames(
+                                List.of(new Scope.Table(alias.text(), null, shared, null, -1)),
+                                shared));
+        FromBinder.checkNames(joined, named, alias.position());
+        return joined.withNames(
+                Stream.concat(joined.tables().stream(), named.tables().stream()).toList(),
+                joined.columns());
     }
 
     private Scope.Column merged(JoinKind kind, Scope.Column left, Scope.Column right, Name name) {

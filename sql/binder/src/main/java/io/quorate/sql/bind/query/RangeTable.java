@@ -10,7 +10,7 @@ import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.StoredQuery.Source;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.TableExpression.TableAlias;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import io.quorate.sql.stored.RangeEntry;
@@ -95,7 +95,9 @@ public final class RangeTable {
     }
 
     /// Records a named item, and gives its columns their origin.
-    public static Item recorded(Binding binding, TableExpression element, Item item) {
+    ///
+    /// @param element an item of FROM, or the alias of a USING clause
+    public static Item recorded(Binding binding, Node element, Item item) {
         Resolution resolution = binding.resolution();
         if (resolution == null || item.tables().size() != 1) {
             return item;

@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,7 +21,9 @@ final class Composites {
     static Evaluator array(Expr.ArrayOf expr, Evaluator[] children) {
         SqlType elementType =
                 Check.present(expr.type().element(), "the type of ARRAY[…] is an array");
-        boolean nested = !expr.children().isEmpty() && expr.children().getFirst().type().isArray();
+        boolean nested =
+                !expr.children().isEmpty()
+                        && expr.children().getFirst().type().kind() == TypeKind.ARRAY;
         return (frame, row) -> {
             @Nullable Object[] values = Evaluator.all(children, frame, row);
             return nested ? ofArrays(elementType, values) : SqlArray.of(elementType, values);
