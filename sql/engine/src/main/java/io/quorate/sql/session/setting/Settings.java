@@ -51,6 +51,14 @@ public final class Settings {
     static final String TEMP_FILE_LIMIT = "temp_file_limit";
     static final String RESTRICTED_KINDS = "restrict_nonsystem_relation_kind";
 
+    /// Seeds `random()`. It keeps no value, so it is not listed and takes no default.
+    private static final String SEED = "seed";
+
+    private static final NumberRule SEEDS = new NumberRule(false, "", -1, 1);
+
+    /// Tells a delegate that the gateway's session is seeded.
+    private static final String IS_SEEDED = "quorate.is_seeded";
+
     /// Settings that concern the connection or its waits. A delegate has values of its own.
     private static final Set<String> OF_GATEWAY =
             Set.of(
@@ -75,6 +83,7 @@ public final class Settings {
 
     private final Map<String, SettingDefinition> definitions = new TreeMap<>(SettingCatalog.ALL);
     private final Consumer<Notice> notices;
+    private final SeededRandom random = new SeededRandom();
 
     // Keyed by lower-case name. Their order has no effect.
     private final Map<String, String> startValues = new HashMap<>();
@@ -148,11 +157,7 @@ public final class Settings {
     public Settings(Map<String, String> readOnly, Consumer<Notice> notices, MemoryAccount account) {
         memory = account.open("a setting");
         this.notices = notices;
-        readOnly.forEach((name, value) ->
-                definitions.put(
-                        name,
-                        new SettingDefinition(
-                                name, value, Effect.READ_ONLY, ValueRule.Input::value)));
+        readOnly.forEach((name, value) -> definitions.put(name, NodeSettings.define(name, value)));
         definitions.forEach((key, definition) -> values.put(key, definition.defaultValue()));
     }
 
@@ -185,6 +190,15 @@ public final class Settings {
     /// Whether a custom setting has one of the usual spellings of true.
     public boolean isOn(String customName) {
         return List.of("on", "true", "yes", "1").contains(key(values.getOrDefault(customName, "")));
+    }
+
+    public SeededRandom random() {
+        return random;
+    }
+
+    /// Whether `random()` follows a seed. In a delegate, that is the seed of the gateway's session.
+    public boolean isSeeded(boolean isDelegate) {
+        return isDelegate ? values.containsKey(IS_SEEDED) : random.isSeeded();
     }
 
     /// Tells whether the database has the extension that defines the [VectorSettings].
@@ -235,7 +249,7 @@ public final class Settings {
 
     private void replaceReadOnly(String name, String value) {
         definitions.put(
-                name, new SettingDefinition(name, value, Effect.READ_ONLY, ValueRule.Input::value));
+                name, new SettingDefinition(name, value, Effect.READ_ONLY, define(name).rule()));
         change(name, value);
     }
 
@@ -385,6 +399,8 @@ public final class Settings {
             followPostgresVersion();
         } else if (key.equals(IN_HOT_STANDBY)) {
             followStandby();
+        } else if (key.equals(SEED)) {
+            return "unavailable";
         }
         if (!mayRead(key)) {
             throw new QuorateException(
@@ -428,6 +444,15 @@ public final class Settings {
     /// @param local whether the change ends with the transaction
     public void set(String name, @Nullable String value, boolean local, Phase phase) {
         if (skipsLogSetting(name, value)) {
+            return;
+        }
+        if (key(name).equals(SEED)) {
+            if (value != null) {
+                random.seed(
+                        Double.parseDouble(
+                                SEEDS.accept(new ValueRule.Input(SEED, value, "", _ -> {}))));
+                forDelegate = null;
+            }
             return;
         }
         SettingDefinition definition = defineForStatement(name);
@@ -581,6 +606,9 @@ public final class Settings {
                 String value = changed.remove(mode);
                 changed.compute("default_" + mode, (_, _) -> value);
             }
+            if (random.isSeeded()) {
+                changed.put(IS_SEEDED, "on");
+            }
             forDelegate = Collections.unmodifiableSortedMap(changed);
         }
         return forDelegate;
@@ -620,17 +648,25 @@ public final class Settings {
         }
         all.keySet().removeIf(key -> !mayRead(key));
         List<Setting> listed = new ArrayList<>();
-        all.forEach((key, each) ->
-                listed.add(
-                        new Setting(
-                                each.name(),
-                                require(key),
-                                each.defaultValue(),
-                                effective(key, resetValue(key)),
-                                each.description(),
-                                contextOf(key, each),
-                                sourceOf(key).shown())));
+        all.forEach((key, each) -> listed.add(describe(key, each)));
         return listed;
+    }
+
+    private Setting describe(String key, SettingDefinition definition) {
+        ValueRule rule = definition.rule();
+        String shown = require(key);
+        String afterReset =
+                definition.effect() == Effect.READ_ONLY ? shown : effective(key, resetValue(key));
+        return new Setting(
+                definition.name(),
+                rule.type(),
+                shown,
+                rule.inBaseUnit(shown),
+                rule.inBaseUnit(definition.defaultValue()),
+                rule.inBaseUnit(afterReset),
+                definition.description(),
+                contextOf(key, definition),
+                sourceOf(key).shown());
     }
 
     private SettingSource sourceOf(String key) {
@@ -651,11 +687,23 @@ public final class Settings {
         return onCommit.containsKey(key) || choices.getOrDefault(key, chosen.contains(key));
     }
 
+    /// Says how the setting is changed here, in the words of `pg_settings.context`.
     private static String contextOf(String key, SettingDefinition definition) {
-        if (definition.effect() == Effect.READ_ONLY) {
-            return "internal";
+        if (key.equals(REPLICATION_ROLE)
+                || key.equals(TEMP_FILE_LIMIT)
+                || LogSettings.OF_SESSIONS.containsKey(key)) {
+            return "superuser";
         }
-        return key.equals(REPLICATION_ROLE) || key.equals(TEMP_FILE_LIMIT) ? "superuser" : "user";
+        if (definition.effect() != Effect.READ_ONLY) {
+            return "user";
+        }
+        if (ClusterSettings.contains(key)) {
+            return "sighup";
+        }
+        // What neither catalog defines comes from the options of the node.
+        boolean isOfNode =
+                !SettingCatalog.ALL.containsKey(key) && !SettingCatalog.FIXED.containsKey(key);
+        return isOfNode ? "postmaster" : "internal";
     }
 
     /// Grows with every change, so that derived values can be cached.
