@@ -32,6 +32,9 @@ public final class PostgresServer implements AutoCloseable {
 
     private String furtherOptions = "";
 
+    /// Variables for the server's programs, as `NAME=value`.
+    private List<String> environment = List.of();
+
     private PostgresServer(Path folder, Path programs) {
         this.programs = programs;
         this.folder = folder;
@@ -49,6 +52,27 @@ public final class PostgresServer implements AutoCloseable {
     public static PostgresServer start(int major, String superuser)
             throws IOException, InterruptedException {
         PostgresServer server = create(major, superuser);
+        server.control("start");
+        return server;
+    }
+
+    /// Starts a server whose pgcrypto has Blowfish, CAST5 and DES, which OpenSSL keeps in its legacy provider.
+    public static PostgresServer startWithLegacyCiphers(int major) throws IOException, InterruptedException {
+        PostgresServer server = create(major, "quorate");
+        Path configuration =
+                Files.writeString(
+                        server.folder.resolve("openssl.cnf"),
+                        """
+                        openssl_conf = start
+                        [start]
+                        providers = providers
+                        [providers]
+                        default = active
+                        legacy = active
+                        [active]
+                        activate = 1
+                        """);
+        server.environment = List.of("OPENSSL_CONF=" + configuration);
         server.control("start");
         return server;
     }
@@ -196,7 +220,10 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     private void run(String program, String... arguments) throws IOException, InterruptedException {
-        runAsOwner(programs.resolve(program).toString(), arguments);
+        List<String> command = new ArrayList<>(environment);
+        command.add(programs.resolve(program).toString());
+        command.addAll(List.of(arguments));
+        runAsOwner("env", command.toArray(String[]::new));
     }
 
     /// Runs a program as the owner of the servers' folders. PostgreSQL refuses to run as root.

@@ -1,9 +1,13 @@
 package io.quorate.sql.stored;
 
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.reference.BoundSql;
+import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.Expression.FunctionCall;
 import io.quorate.sql.parse.ast.Node;
@@ -11,6 +15,10 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.ast.kind.SqlJson;
+import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.cast.Casts;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Adds `pg_catalog` to the names of [later built-ins][LaterBuiltIns]. In bound SQL a plain name always means a built-in,
@@ -26,7 +34,7 @@ public record BuiltInNames(Functions functions, Schema schema, List<String> sear
         return switch (node) {
             case TypeName type when schema.hidesBuiltInType(type.name().last(), searchPath) ->
                     qualified(type);
-            case FunctionCall call when isHidden(call.name()) ->
+            case FunctionCall call when isHidden(call.name()) || isHiddenInExtension(call) ->
                     BoundSqlWriter.renamed(
                             (FunctionCall) Trees.mapChildren(call, this::qualifyHidden),
                             QualifiedName.system(call.name().last(), 0));
@@ -42,6 +50,37 @@ public record BuiltInNames(Functions functions, Schema schema, List<String> sear
                         || functions.named(name.last()).stream()
                                 .anyMatch(each -> LaterBuiltIns.isFunction(each.oid())))
                 && !schema.findRoutines(null, name.last(), searchPath).isEmpty();
+    }
+
+    /// Whether a user's routine would take the call of a function that a later release added to an extension. It may be in
+    /// the extension's own schema, so only `pg_catalog` names the built-in for certain.
+    private boolean isHiddenInExtension(FunctionCall call) {
+        QualifiedName name = call.name();
+        DatabaseDescriptor.Extension extension = AvailableExtension.providing(name.parts(), schema);
+        if (extension == null || !name.qualifier().isEmpty()) {
+            return false;
+        }
+        List<RoutineDescriptor> own = new ArrayList<>(schema.findRoutines(null, name.last(), searchPath));
+        own.addAll(schema.findRoutines(AvailableExtension.schemaOf(extension, schema), name.last(), searchPath));
+        return functions.named(name.last()).stream()
+                .filter(each -> LaterBuiltIns.isFunction(each.oid()))
+                .map(Routine::argumentTypes)
+                .filter(types -> types.size() == call.arguments().size())
+                .anyMatch(types -> own.stream().anyMatch(routine -> mayTake(routine, types)));
+    }
+
+    private boolean mayTake(RoutineDescriptor routine, List<SqlType> arguments) {
+        List<RoutineDescriptor.Parameter> inputs = routine.inputs();
+        if (routine.isVariadic() || inputs.size() < arguments.size()) {
+            return routine.isVariadic();
+        }
+        for (int i = 0; i < arguments.size(); i++) {
+            SqlType type = RoutineTypes.of(inputs.get(i).typeOid(), schema);
+            if (!type.isPolymorphic() && !Casts.canCoerce(arguments.get(i), type, CastContext.IMPLICIT)) {
+                return false;
+            }
+        }
+        return inputs.size() == arguments.size() || inputs.get(arguments.size()).defaultSql() != null;
     }
 
     /// Qualifies the plain name of a later built-in type, so that it means that type under every search path.

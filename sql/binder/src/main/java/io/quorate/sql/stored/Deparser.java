@@ -413,11 +413,11 @@ public final class Deparser {
         return new OperatorName(isVisible ? List.of() : List.of(namespace), name.symbol(), 0);
     }
 
-    /// The functions of an extension are in its schema.
+    /// The functions of an extension are in its schema. One that is hidden keeps the name that [BuiltInNames] gave it.
     private Node qualified(FunctionCall call) {
         DatabaseDescriptor.Extension extension =
                 AvailableExtension.providing(call.name().parts(), schema);
-        if (extension == null) {
+        if (extension == null || call.name().qualifier().equals(List.of(Schema.PG_CATALOG))) {
             return call;
         }
         String namespace = AvailableExtension.schemaOf(extension, schema);

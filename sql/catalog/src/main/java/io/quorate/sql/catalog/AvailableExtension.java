@@ -35,7 +35,7 @@ public enum AvailableExtension {
             "pgcrypto",
             "1.3",
             "cryptographic functions",
-            Set.of("gen_random_uuid", "gen_random_bytes", "gen_salt", "crypt", "digest", "hmac")),
+            Set.of("gen_random_uuid", "gen_random_bytes", "gen_salt", "crypt", "digest", "hmac", "encrypt", "decrypt", "encrypt_iv", "decrypt_iv", "pgp_sym_encrypt", "pgp_sym_encrypt_bytea", "pgp_pub_encrypt", "pgp_pub_encrypt_bytea", "pgp_sym_decrypt", "pgp_sym_decrypt_bytea", "pgp_pub_decrypt", "pgp_pub_decrypt_bytea", "pgp_key_id", "armor", "dearmor", "pgp_armor_headers", "fips_mode")),
     CITEXT(
             "citext",
             "1.6",

@@ -21,6 +21,11 @@ public final class SettingDependence {
     /// It waits for a CPU slot of its session, and would hold up a region's scan.
     private static final int CRYPT = 13644;
 
+    /// The functions that decrypt PGP messages. Their key derivation would hold up a scan too.
+    private static final int PGP_DECRYPT_FIRST = 13660;
+
+    private static final int PGP_DECRYPT_LAST = 13669;
+
     private static final int TS_REWRITE_BY_QUERY = 3685;
     private static final int TS_STAT = 3689;
     private static final int TS_STAT_WITH_WEIGHTS = 3690;
@@ -64,6 +69,7 @@ public final class SettingDependence {
                 && functionOid != HSTORE_OF_RECORD
                 && functionOid != POPULATE_RECORD
                 && functionOid != CRYPT
+                && (functionOid < PGP_DECRYPT_FIRST || functionOid > PGP_DECRYPT_LAST)
                 && !TYPE_FUNCTIONS.contains(functionOid)
                 && !castsToText(functionOid);
     }
