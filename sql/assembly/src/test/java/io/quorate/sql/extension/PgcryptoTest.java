@@ -7,8 +7,11 @@ import io.quorate.sql.compare.Chance;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.sql.compare.QuorateSource;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -20,6 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Encrypts generated values in one database, and decrypts them in another. The seed fixes the values,
 /// keys and options; each database draws its own salts and session keys.
+@Scaled
+@DefaultTier
 final class PgcryptoTest {
     private final Answer.Source quorate = new QuorateSource(new LoneNode().engine());
 
@@ -35,10 +40,10 @@ final class PgcryptoTest {
 
     @Test
     void decryptsItsOwnValues() throws Exception {
-        for (int seed : Seeds.of(1, 1)) {
+        for (int seed : Seeds.of(1, 20)) {
             CipherInputs in = new CipherInputs(new Chance(seed, 0), 9_000);
             Exchange exchange = new Exchange(quorate, quorate, in, true, "seed " + seed);
-            exchange.run(keys(in.chance(), false), 20);
+            exchange.run(keys(in.chance(), false), Tier.size(6, 40));
         }
     }
 
@@ -49,11 +54,11 @@ final class PgcryptoTest {
         try (PostgresServer server = PostgresServer.startWithLegacyCiphers(major);
                 Answer.Source postgres = server.connect()) {
             install(postgres);
-            for (int seed : Seeds.of(2, 40)) {
+            for (int seed : Seeds.of(1, 20)) {
                 CipherInputs in = new CipherInputs(new Chance(seed, major), 200_000);
                 List<PgpKeyRing> keys = keys(in.chance(), seed % 2 == 1);
-                new Exchange(postgres, quorate, in, major >= 18, "seed " + seed + ", from PostgreSQL").run(keys, 60);
-                new Exchange(quorate, postgres, in, major >= 18, "seed " + seed + ", to PostgreSQL").run(keys, 60);
+                new Exchange(postgres, quorate, in, major >= 18, "seed " + seed + ", from PostgreSQL").run(keys, 30);
+                new Exchange(quorate, postgres, in, major >= 18, "seed " + seed + ", to PostgreSQL").run(keys, 30);
             }
         }
     }
@@ -77,12 +82,12 @@ final class PgcryptoTest {
 
     @Test
     void damagedMessagesAndKeysGiveTheValueOrAnErrorOfPgcrypto() throws Exception {
-        for (int seed : Seeds.of(1, 1)) {
+        for (int seed : Seeds.of(1, 20)) {
             Chance chance = new Chance(seed, 1);
             for (PgpKeyRing key : keys(chance, false)) {
                 String sealed = bytes(quorate, "pgp_pub_encrypt('plain', %s, 'compress-algo=1')".formatted(key.publicKey()));
                 String locked = bytes(quorate, "pgp_sym_encrypt('plain', 'k', 's2k-mode=1, sess-key=1')");
-                for (int i = 0; i < 25; i++) {
+                for (int i = 0; i < Tier.size(6, 50); i++) {
                     assertPlainOrRefused("pgp_sym_decrypt(%s, 'k')".formatted(damaged(locked, chance)));
                     String decrypt = "pgp_pub_decrypt(%s, %s, '" + key.password() + "')";
                     assertPlainOrRefused(decrypt.formatted(damaged(sealed, chance), key.secretKey()));

@@ -112,7 +112,7 @@ final class StringToKey {
             case HashAlgorithmTags.SHA256 -> new SHA256Digest();
             case HashAlgorithmTags.SHA384 -> new SHA384Digest();
             case HashAlgorithmTags.SHA512 -> new SHA512Digest();
-            default -> throw CryptoFailure.UNSUPPORTED_DIGEST.error();
+            default -> throw CryptoFailure.CORRUPT_DATA.error();
         };
     }
 }

@@ -44,7 +44,7 @@ final class PgpCancelTest {
                         new NodeId(1),
                         Path.of("no-files-are-kept"),
                         unused,
-                        (reason, cause) -> {
+                        (_, reason, cause) -> {
                             throw new AssertionError(reason, cause);
                         });
         Cancellation cancellation = new Cancellation();
