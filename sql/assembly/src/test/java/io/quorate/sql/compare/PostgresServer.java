@@ -57,7 +57,8 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     /// Starts a server whose pgcrypto has Blowfish, CAST5 and DES, which OpenSSL keeps in its legacy provider.
-    public static PostgresServer startWithLegacyCiphers(int major) throws IOException, InterruptedException {
+    public static PostgresServer startWithLegacyCiphers(int major)
+            throws IOException, InterruptedException {
         PostgresServer server = create(major, "quorate");
         Path configuration =
                 Files.writeString(

@@ -60,9 +60,22 @@ record CipherInputs(Chance chance, int lengthMax) {
     String rawCipher(boolean hasAesCfb) {
         String name =
                 chance.oneOf(
-                        "aes", "AES-CBC", "aes-ecb", "rijndael", hasAesCfb ? "aes-cfb" : "rijndael-ecb",
-                        "bf", "bf-ecb", "bf-cfb", "blowfish-cbc", "des", "des-ecb", "3des", "3des-ecb",
-                        "des3-cbc", "cast5", "cast5-ecb");
+                        "aes",
+                        "AES-CBC",
+                        "aes-ecb",
+                        "rijndael",
+                        hasAesCfb ? "aes-cfb" : "rijndael-ecb",
+                        "bf",
+                        "bf-ecb",
+                        "bf-cfb",
+                        "blowfish-cbc",
+                        "des",
+                        "des-ecb",
+                        "3des",
+                        "3des-ecb",
+                        "des3-cbc",
+                        "cast5",
+                        "cast5-ecb");
         return "'" + name + chance.oneOf("", "/pad:pkcs", "/pad:none") + "'";
     }
 
@@ -80,10 +93,17 @@ record CipherInputs(Chance chance, int lengthMax) {
             }
         }
         if (chance.in100(90)) {
-            options.add(chance.oneOf("s2k-mode=0", "s2k-mode=1", "s2k-count=" + (1_024 + chance.below(9_000))));
+            options.add(
+                    chance.oneOf(
+                            "s2k-mode=0",
+                            "s2k-mode=1",
+                            "s2k-count=" + (1_024 + chance.below(9_000))));
         }
         if (chance.in100(50)) {
-            options.add("s2k-digest-algo=" + chance.oneOf("md5", "sha1", "ripemd160", "sha256", "sha384", "sha512"));
+            options.add(
+                    "s2k-digest-algo="
+                            + chance.oneOf(
+                                    "md5", "sha1", "ripemd160", "sha256", "sha384", "sha512"));
         }
         if (chance.in100(50)) {
             options.add("compress-algo=" + chance.below(3));
@@ -110,8 +130,21 @@ record CipherInputs(Chance chance, int lengthMax) {
 
     String digest() {
         return chance.oneOf(
-                "'md5'", "'SHA-1'", "'sha224'", "'sha2-256'", "'sha384'", "'sha512'", "'sha512-224'",
-                "'sha-512/256'", "'sha3-224'", "'sha3-256'", "'sha3-384'", "'sha3-512'", "'ripemd160'",
-                "'blake2b512'", "'blake2s256'", "'sm3'");
+                "'md5'",
+                "'SHA-1'",
+                "'sha224'",
+                "'sha2-256'",
+                "'sha384'",
+                "'sha512'",
+                "'sha512-224'",
+                "'sha-512/256'",
+                "'sha3-224'",
+                "'sha3-256'",
+                "'sha3-384'",
+                "'sha3-512'",
+                "'ripemd160'",
+                "'blake2b512'",
+                "'blake2s256'",
+                "'sm3'");
     }
 }

@@ -57,8 +57,15 @@ final class PgcryptoTest {
             for (int seed : Seeds.of(1, 20)) {
                 CipherInputs in = new CipherInputs(new Chance(seed, major), 200_000);
                 List<PgpKeyRing> keys = keys(in.chance(), seed % 2 == 1);
-                new Exchange(postgres, quorate, in, major >= 18, "seed " + seed + ", from PostgreSQL").run(keys, 30);
-                new Exchange(quorate, postgres, in, major >= 18, "seed " + seed + ", to PostgreSQL").run(keys, 30);
+                new Exchange(
+                                postgres,
+                                quorate,
+                                in,
+                                major >= 18,
+                                "seed " + seed + ", from PostgreSQL")
+                        .run(keys, 30);
+                new Exchange(quorate, postgres, in, major >= 18, "seed " + seed + ", to PostgreSQL")
+                        .run(keys, 30);
             }
         }
     }
@@ -71,10 +78,15 @@ final class PgcryptoTest {
                 Answer.Source postgres = server.connect()) {
             install(postgres);
             String plain = "repeat('0123456789abcdef', 1100000)";
-            String message = value(quorate, "pgp_sym_encrypt(" + plain + ", 'k', 'compress-algo=1')");
-            assertThat(value(postgres, "pgp_sym_decrypt('" + message + "', 'k') = " + plain)).isEqualTo("t");
+            String message =
+                    value(quorate, "pgp_sym_encrypt(" + plain + ", 'k', 'compress-algo=1')");
+            assertThat(value(postgres, "pgp_sym_decrypt('" + message + "', 'k') = " + plain))
+                    .isEqualTo("t");
 
-            String tooLarge = value(postgres, "pgp_sym_encrypt(repeat('a', 34000000), 'k', 'compress-algo=2')");
+            String tooLarge =
+                    value(
+                            postgres,
+                            "pgp_sym_encrypt(repeat('a', 34000000), 'k', 'compress-algo=2')");
             assertThat(quorate.ask("SELECT pgp_sym_decrypt('" + tooLarge + "', 'k')"))
                     .isEqualTo(new Answer.Failure("54000", "requested length too large"));
         }
@@ -85,13 +97,21 @@ final class PgcryptoTest {
         for (int seed : Seeds.of(1, 20)) {
             Chance chance = new Chance(seed, 1);
             for (PgpKeyRing key : keys(chance, false)) {
-                String sealed = bytes(quorate, "pgp_pub_encrypt('plain', %s, 'compress-algo=1')".formatted(key.publicKey()));
-                String locked = bytes(quorate, "pgp_sym_encrypt('plain', 'k', 's2k-mode=1, sess-key=1')");
+                String sealed =
+                        bytes(
+                                quorate,
+                                "pgp_pub_encrypt('plain', %s, 'compress-algo=1')"
+                                        .formatted(key.publicKey()));
+                String locked =
+                        bytes(quorate, "pgp_sym_encrypt('plain', 'k', 's2k-mode=1, sess-key=1')");
                 for (int i = 0; i < Tier.size(6, 50); i++) {
-                    assertPlainOrRefused("pgp_sym_decrypt(%s, 'k')".formatted(damaged(locked, chance)));
+                    assertPlainOrRefused(
+                            "pgp_sym_decrypt(%s, 'k')".formatted(damaged(locked, chance)));
                     String decrypt = "pgp_pub_decrypt(%s, %s, '" + key.password() + "')";
-                    assertPlainOrRefused(decrypt.formatted(damaged(sealed, chance), key.secretKey()));
-                    assertPlainOrRefused(decrypt.formatted(sealed, damaged(key.secretKey(), chance)));
+                    assertPlainOrRefused(
+                            decrypt.formatted(damaged(sealed, chance), key.secretKey()));
+                    assertPlainOrRefused(
+                            decrypt.formatted(sealed, damaged(key.secretKey(), chance)));
                 }
             }
         }
@@ -100,7 +120,8 @@ final class PgcryptoTest {
     private void assertPlainOrRefused(String call) {
         switch (quorate.ask("SELECT " + call)) {
             case Answer.Rows rows -> assertThat(rows.rows()).as(call).containsExactly("plain");
-            case Answer.Failure failure -> assertThat(failure.sqlState()).as(call).isEqualTo("39000");
+            case Answer.Failure failure ->
+                    assertThat(failure.sqlState()).as(call).isEqualTo("39000");
         }
     }
 
@@ -116,11 +137,18 @@ final class PgcryptoTest {
     }
 
     /// @param isNewer whether both databases have what PostgreSQL 18 added
-    private record Exchange(Answer.Source writer, Answer.Source reader, CipherInputs in, boolean isNewer, String label) {
+    private record Exchange(
+            Answer.Source writer,
+            Answer.Source reader,
+            CipherInputs in,
+            boolean isNewer,
+            String label) {
         void run(List<PgpKeyRing> keys, int rounds) {
             for (PgpKeyRing key : keys) {
-                assertThat(value(reader, "pgp_key_id(" + key.publicKey() + ")")).isEqualTo(key.subkeyId());
-                assertThat(value(reader, "pgp_key_id(" + key.secretKey() + ")")).isEqualTo(key.subkeyId());
+                assertThat(value(reader, "pgp_key_id(" + key.publicKey() + ")"))
+                        .isEqualTo(key.subkeyId());
+                assertThat(value(reader, "pgp_key_id(" + key.secretKey() + ")"))
+                        .isEqualTo(key.subkeyId());
             }
             for (int round = 0; round < rounds; round++) {
                 rawCipher();
@@ -159,8 +187,14 @@ final class PgcryptoTest {
         }
 
         private void withKey(PgpKeyRing key, PgpKeyRing other) {
-            String message = roundTrip("pgp_pub", key.publicKey(), key.secretKey() + ", '" + key.password() + "'");
-            assertThat(value(reader, "pgp_key_id(" + message + ")")).as(label).isEqualTo(key.subkeyId());
+            String message =
+                    roundTrip(
+                            "pgp_pub",
+                            key.publicKey(),
+                            key.secretKey() + ", '" + key.password() + "'");
+            assertThat(value(reader, "pgp_key_id(" + message + ")"))
+                    .as(label)
+                    .isEqualTo(key.subkeyId());
             String wrong =
                     in.chance()
                             .oneOf(
@@ -179,19 +213,27 @@ final class PgcryptoTest {
             String crlf = "convert-crlf=" + in.chance().below(2);
             String options = in.pgpOptions() + ", " + crlf;
             String message =
-                    bytes(writer, "%s_encrypt%s(%s, %s, '%s')".formatted(family, suffix, plain, encryptionKey, options));
+                    bytes(
+                            writer,
+                            "%s_encrypt%s(%s, %s, '%s')"
+                                    .formatted(family, suffix, plain, encryptionKey, options));
             assertTrue(
                     "/* %s */ %s_decrypt%s(%s, %s, '%s') = %s"
-                            .formatted(options, family, suffix, message, decryptionKey, crlf, plain));
+                            .formatted(
+                                    options, family, suffix, message, decryptionKey, crlf, plain));
             assertSame("md5(%s_decrypt(%s, %s))".formatted(family, message, decryptionKey));
             return message;
         }
 
         private void armor() {
             String plain = in.bytes(in.length());
-            String armor = "armor(" + plain + in.chance().oneOf("", ", '{a,b}', '{\"x: y\",\"\"}'") + ")";
+            String armor =
+                    "armor(" + plain + in.chance().oneOf("", ", '{a,b}', '{\"x: y\",\"\"}'") + ")";
             assertSame("md5(" + armor + ")");
-            String armored = "convert_from(" + bytes(writer, "convert_to(" + armor + ", 'UTF8')") + ", 'UTF8')";
+            String armored =
+                    "convert_from("
+                            + bytes(writer, "convert_to(" + armor + ", 'UTF8')")
+                            + ", 'UTF8')";
             assertTrue("dearmor(" + armored + ") = " + plain);
             assertSame("* FROM pgp_armor_headers(" + armored + ")");
         }
@@ -199,7 +241,9 @@ final class PgcryptoTest {
         private void hashes() {
             String digest = in.digest();
             String data = in.bytes(in.length());
-            assertSame("digest(%s, %s), hmac(%1$s, %s, %2$s)".formatted(data, digest, in.bytes(in.chance().below(200))));
+            assertSame(
+                    "digest(%s, %s), hmac(%1$s, %s, %2$s)"
+                            .formatted(data, digest, in.bytes(in.chance().below(200))));
             String password = in.text(in.chance().below(70));
             String hash = value(writer, "crypt(" + password + ", " + in.salt(isNewer) + ")");
             assertTrue("crypt(%s, '%s') = '%2$s'".formatted(password, hash));
@@ -211,14 +255,18 @@ final class PgcryptoTest {
 
         private Answer assertSame(String selected) {
             Answer answer = writer.ask("SELECT " + selected);
-            assertThat(reader.ask("SELECT " + selected)).as("%s: %.2000s", label, selected).isEqualTo(answer);
+            assertThat(reader.ask("SELECT " + selected))
+                    .as("%s: %.2000s", label, selected)
+                    .isEqualTo(answer);
             return answer;
         }
     }
 
     /// Returns an RSA key and an ElGamal key.
     private static List<PgpKeyRing> keys(Chance chance, boolean areLarge) throws Exception {
-        return List.of(PgpKeyRing.generate(chance, true, areLarge), PgpKeyRing.generate(chance, false, areLarge));
+        return List.of(
+                PgpKeyRing.generate(chance, true, areLarge),
+                PgpKeyRing.generate(chance, false, areLarge));
     }
 
     private static void install(Answer.Source database) {

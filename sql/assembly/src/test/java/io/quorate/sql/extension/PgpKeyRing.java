@@ -55,7 +55,8 @@ record PgpKeyRing(String publicKey, String secretKey, String password, String su
                         new BcPGPDigestCalculatorProvider().get(HashAlgorithmTags.SHA1),
                         null,
                         null,
-                        new BcPGPContentSignerBuilder(PublicKeyAlgorithmTags.RSA_GENERAL, HashAlgorithmTags.SHA256),
+                        new BcPGPContentSignerBuilder(
+                                PublicKeyAlgorithmTags.RSA_GENERAL, HashAlgorithmTags.SHA256),
                         password.isEmpty()
                                 ? null
                                 : new BcPBESecretKeyEncryptorBuilder(cipher)
@@ -71,15 +72,21 @@ record PgpKeyRing(String publicKey, String secretKey, String password, String su
 
     private static PGPKeyPair rsa(SecureRandom random, int bits) throws PGPException {
         RSAKeyPairGenerator generator = new RSAKeyPairGenerator();
-        generator.init(new RSAKeyGenerationParameters(BigInteger.valueOf(65_537), random, bits, 20));
-        return new BcPGPKeyPair(4, PublicKeyAlgorithmTags.RSA_GENERAL, generator.generateKeyPair(), created());
+        generator.init(
+                new RSAKeyGenerationParameters(BigInteger.valueOf(65_537), random, bits, 20));
+        return new BcPGPKeyPair(
+                4, PublicKeyAlgorithmTags.RSA_GENERAL, generator.generateKeyPair(), created());
     }
 
     private static PGPKeyPair elGamal(SecureRandom random, boolean isLarge) throws PGPException {
-        DHParameters group = isLarge ? DHStandardGroups.rfc3526_2048 : DHStandardGroups.rfc2409_1024;
+        DHParameters group =
+                isLarge ? DHStandardGroups.rfc3526_2048 : DHStandardGroups.rfc2409_1024;
         ElGamalKeyPairGenerator generator = new ElGamalKeyPairGenerator();
-        generator.init(new ElGamalKeyGenerationParameters(random, new ElGamalParameters(group.getP(), group.getG())));
-        return new BcPGPKeyPair(4, PublicKeyAlgorithmTags.ELGAMAL_ENCRYPT, generator.generateKeyPair(), created());
+        generator.init(
+                new ElGamalKeyGenerationParameters(
+                        random, new ElGamalParameters(group.getP(), group.getG())));
+        return new BcPGPKeyPair(
+                4, PublicKeyAlgorithmTags.ELGAMAL_ENCRYPT, generator.generateKeyPair(), created());
     }
 
     private static Date created() {

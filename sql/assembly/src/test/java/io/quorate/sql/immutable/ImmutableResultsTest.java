@@ -32,7 +32,8 @@ final class ImmutableResultsTest {
                     // These take rows of the system catalogs, which no table stores.
                     "function _pg_truetypid(record, record)",
                     "function _pg_truetypmod(record, record)",
-                    // These take several lines. expressions.txt calls them with the result of armor.
+                    // These take several lines. expressions.txt calls them with the result of
+                    // armor.
                     "function dearmor(text)",
                     "function pgp_armor_headers(text)",
                     // These take only composite types. expressions.txt calls them with one.

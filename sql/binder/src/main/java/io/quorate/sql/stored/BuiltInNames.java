@@ -60,8 +60,11 @@ public record BuiltInNames(Functions functions, Schema schema, List<String> sear
         if (extension == null || !name.qualifier().isEmpty()) {
             return false;
         }
-        List<RoutineDescriptor> own = new ArrayList<>(schema.findRoutines(null, name.last(), searchPath));
-        own.addAll(schema.findRoutines(AvailableExtension.schemaOf(extension, schema), name.last(), searchPath));
+        List<RoutineDescriptor> own =
+                new ArrayList<>(schema.findRoutines(null, name.last(), searchPath));
+        own.addAll(
+                schema.findRoutines(
+                        AvailableExtension.schemaOf(extension, schema), name.last(), searchPath));
         return functions.named(name.last()).stream()
                 .filter(each -> LaterBuiltIns.isFunction(each.oid()))
                 .map(Routine::argumentTypes)
@@ -76,11 +79,13 @@ public record BuiltInNames(Functions functions, Schema schema, List<String> sear
         }
         for (int i = 0; i < arguments.size(); i++) {
             SqlType type = RoutineTypes.of(inputs.get(i).typeOid(), schema);
-            if (!type.isPolymorphic() && !Casts.canCoerce(arguments.get(i), type, CastContext.IMPLICIT)) {
+            if (!type.isPolymorphic()
+                    && !Casts.canCoerce(arguments.get(i), type, CastContext.IMPLICIT)) {
                 return false;
             }
         }
-        return inputs.size() == arguments.size() || inputs.get(arguments.size()).defaultSql() != null;
+        return inputs.size() == arguments.size()
+                || inputs.get(arguments.size()).defaultSql() != null;
     }
 
     /// Qualifies the plain name of a later built-in type, so that it means that type under every search path.

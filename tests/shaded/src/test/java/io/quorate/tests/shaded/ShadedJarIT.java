@@ -113,6 +113,11 @@ final class ShadedJarIT {
         }
         assertThat(run(database, "SELECT crypt('a', h) = h FROM crypt('a', gen_salt('bf')) h"))
                 .containsExactly("t");
+        assertThat(
+                        run(
+                                database,
+                                "SELECT pgp_sym_decrypt(dearmor(armor(pgp_sym_encrypt('a', 'k'))), 'k')"))
+                .containsExactly("a");
     }
 
     @Test

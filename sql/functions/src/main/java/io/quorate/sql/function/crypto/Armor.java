@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class Armor {
     private static final int LINE_LENGTH = 76;
     private static final String SEPARATOR = ": ";
-    private static final Pattern LINE_END = Pattern.compile("[^\\x00-\\x1f-]*+-----(?:\\r\\n?|\\n|\\z)");
+    private static final Pattern LINE_END =
+            Pattern.compile("[^\\x00-\\x1f-]*+-----(?:\\r\\n?|\\n|\\z)");
     private static final Pattern WHITESPACE = Pattern.compile("[ \\t\\r\\n]+");
 
     private final String text;

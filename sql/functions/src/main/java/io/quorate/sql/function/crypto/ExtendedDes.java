@@ -62,7 +62,8 @@ final class ExtendedDes {
         }
         long[] roundKeys = roundKeys(key(password));
         int swapped = Integer.reverse(CryptDigits.parse(parts.group(2))) >>> 8;
-        // The initial permutation leaves a zero block as it is, and undoes the final one between rounds.
+        // The initial permutation leaves a zero block as it is, and undoes the final one between
+        // rounds.
         long block = 0;
         for (int i = 0; i < rounds; i++) {
             Cancellation.step();

@@ -156,7 +156,8 @@ final class PgpDecryption {
     }
 
     /// Returns null if the prefix or the modification detection code is wrong.
-    private @Nullable ByteSlice decryptData(SessionKey session, PacketReader packet, boolean hasMdc) {
+    private @Nullable ByteSlice decryptData(
+            SessionKey session, PacketReader packet, boolean hasMdc) {
         if (hasMdc && packet.octet() != SymmetricEncIntegrityPacket.VERSION_1) {
             throw CryptoFailure.CORRUPT_DATA.error();
         }
@@ -197,7 +198,9 @@ final class PgpDecryption {
         PacketReader packets = new PacketReader(contents);
         if (packets.hasMore() && packets.nextTag() == PacketTags.COMPRESSED_DATA) {
             ByteSlice decompressed = PgpCompression.decompress(packets.nextBody());
-            packets = new PacketReader(packets.hasMore() ? decompressed.concat(packets.rest()) : decompressed);
+            packets =
+                    new PacketReader(
+                            packets.hasMore() ? decompressed.concat(packets.rest()) : decompressed);
         }
         if (!packets.hasMore()) {
             throw CryptoFailure.CORRUPT_DATA.error();

@@ -58,7 +58,9 @@ final class PgpEncryption {
         byte[] key = Bytes.random(random, cipher.keyBytes());
         byte[][] encryptedKey =
                 recipient
-                        .encrypt(Bytes.concat(tagged(cipher.tag(), key), Bytes.checksum(key)), random)
+                        .encrypt(
+                                Bytes.concat(tagged(cipher.tag(), key), Bytes.checksum(key)),
+                                random)
                         .stream()
                         .map(part -> written(out -> out.writeObject(new MPInteger(part))))
                         .toArray(byte[][]::new);
@@ -94,7 +96,8 @@ final class PgpEncryption {
 
     private byte[] encryptedData(PgpCipher cipher, byte[] key, byte[] contents) {
         byte[] block = Bytes.random(random, cipher.blockBytes());
-        byte[] prefix = Bytes.concat(block, Arrays.copyOfRange(block, block.length - 2, block.length));
+        byte[] prefix =
+                Bytes.concat(block, Arrays.copyOfRange(block, block.length - 2, block.length));
         if (!options.hasMdc) {
             return packet(
                     PacketTags.SYMMETRIC_KEY_ENC,

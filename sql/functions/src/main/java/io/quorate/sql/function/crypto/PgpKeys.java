@@ -26,7 +26,10 @@ final class PgpKeys {
 
     static PgpSubkey publicSubkey(ByteSlice key) {
         return subkey(
-                key, PacketTags.PUBLIC_SUBKEY, CryptoFailure.NEEDS_PUBLIC_KEY, PgpSubkey::readPublic);
+                key,
+                PacketTags.PUBLIC_SUBKEY,
+                CryptoFailure.NEEDS_PUBLIC_KEY,
+                PgpSubkey::readPublic);
     }
 
     /// @param password null if the call has none
