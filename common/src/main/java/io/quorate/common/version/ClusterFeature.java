@@ -26,6 +26,8 @@ public enum ClusterFeature {
     REPLICA_ZONES(6, "the parameter replica_zones"),
     CLUSTER_DEFAULTS(6, "a default of a session setting for the whole cluster"),
     STATEMENT_LOG(6, "\"log_statement\" for a role or database, or set to mod or all"),
+    SYSTEM_GRANTS(6, "a privilege on a system catalog"),
+    ANALYZE_COUNTERS(6, "a count of the runs of ANALYZE"),
     QUEUED_SESSIONS(6, "a list of the sessions that wait for memory"),
     NEW_KEYS(6, "a write that says that its key has no value"),
     LOCK_NEWS(

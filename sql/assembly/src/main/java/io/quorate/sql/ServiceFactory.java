@@ -49,6 +49,7 @@ import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.service.UtilityServices.SchemaTools;
 import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.setting.NodeSettings;
+import io.quorate.sql.system.AnalyzeProgress;
 import io.quorate.sql.system.ColocationGroupsView;
 import io.quorate.sql.system.JobsView;
 import io.quorate.sql.system.LinksView;
@@ -213,6 +214,7 @@ record ServiceFactory(
                 contents -> {
                     new SlotViews(positions).register(contents);
                     subscriptions.register(contents);
+                    new AnalyzeProgress(jobs.registry()).register(contents);
                 });
     }
 

@@ -3,6 +3,7 @@ package io.quorate.sql;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.SystemView;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
@@ -38,6 +40,15 @@ final class ReleasedViewsTest {
                         all.assertThat(current.get(view))
                                 .as("%s is released; put new columns into a new view", view)
                                 .isEqualTo(columns)));
+    }
+
+    /// Without `since`, a relation would hide users' tables, and views over it would be stored that older nodes cannot read.
+    @Test
+    void aRelationThatNoReleaseHasSaysItsClusterVersion() throws IOException {
+        Set<String> released = releasedColumns().keySet();
+        assertThat(currentViews().entrySet())
+                .filteredOn(each -> each.getValue().takesGrants() && !released.contains(each.getKey()))
+                .allMatch(each -> each.getValue().traits().since() == VersionRange.SUPPORTED.newest());
     }
 
     /// Writes the views that no earlier release has.
@@ -76,8 +87,20 @@ final class ReleasedViewsTest {
 
     /// Returns the names and types of each view's columns, by the database's version and the view's name.
     private static Map<String, String> currentColumns() {
-        QuorateSql engine = new LoneNode().engine();
         Map<String, String> columns = new TreeMap<>();
+        currentViews()
+                .forEach((name, view) ->
+                        columns.put(
+                                name,
+                                view.columns().stream()
+                                        .map(each -> each.name() + " " + each.type().format())
+                                        .collect(Collectors.joining(", "))));
+        return columns;
+    }
+
+    private static Map<String, SystemView> currentViews() {
+        QuorateSql engine = new LoneNode().engine();
+        Map<String, SystemView> views = new TreeMap<>();
         for (PostgresVersion version : PostgresVersion.values()) {
             try (Session session =
                     engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
@@ -88,13 +111,9 @@ final class ReleasedViewsTest {
             Catalog catalog = requireNonNull(engine.currentCatalog());
             long database = requireNonNull(catalog.database("v" + version.major())).oid();
             for (SystemView view : catalog.schema(database).systemViews()) {
-                columns.put(
-                        version.major() + " " + view.schema() + "." + view.name(),
-                        view.columns().stream()
-                                .map(each -> each.name() + " " + each.type().format())
-                                .collect(Collectors.joining(", ")));
+                views.put(version.major() + " " + view.schema() + "." + view.name(), view);
             }
         }
-        return columns;
+        return views;
     }
 }

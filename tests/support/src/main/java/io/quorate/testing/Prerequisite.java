@@ -24,6 +24,8 @@ public enum Prerequisite {
     PGTAP,
     PG_ACTIVITY,
     PG_CRON,
+    CHECK_POSTGRES,
+    POSTGRES_EXPORTER,
     NODE,
     S3PROXY,
     SEAWEEDFS,

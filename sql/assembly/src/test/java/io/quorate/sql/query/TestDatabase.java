@@ -45,7 +45,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One session over one [MemoryTransaction], answering in text.
@@ -173,7 +172,9 @@ final class TestDatabase {
                                 sequences.stream()
                                         .map(each -> new SequencePosition(each.first(), false))
                                         .toList(),
-                        _ -> new UsageTotals(new UsageTally(), Map.of()),
+                        _ -> new UsageTotals(new UsageTally()),
+() -> new UsageTotals(new UsageTally()),
+() -> "",
                         0,
                         List::of,
                         () -> SessionFormat.DEFAULT,

@@ -24,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -190,7 +189,9 @@ class SystemCatalogTest {
                                 sequences.stream()
                                         .map(each -> new SequencePosition(each.first(), false))
                                         .toList(),
-                        _ -> new UsageTotals(new UsageTally(), Map.of()),
+                        _ -> new UsageTotals(new UsageTally()),
+() -> new UsageTotals(new UsageTally()),
+() -> "",
                         0,
                         () -> SEARCH_PATH,
                         () -> SessionFormat.DEFAULT,

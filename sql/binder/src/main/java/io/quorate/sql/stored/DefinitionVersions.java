@@ -9,15 +9,10 @@ import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.version.RequiredVersion;
-import java.util.Map;
 
 /// Keeps a definition out of the catalog while some node could not bind it: that node would fail every statement that
 /// needs the definition.
 public final class DefinitionVersions {
-    /// The system views that some supported release lacks, with their cluster versions.
-    private static final Map<String, Integer> LATER_VIEWS =
-            Map.of("pg_file_settings", 6, "pg_hba_file_rules", 6);
-
     private DefinitionVersions() {}
 
     /// Throws 0A000 if the tree uses a function, an operator, a type or a system view of a later cluster version.
@@ -37,7 +32,7 @@ public final class DefinitionVersions {
             ExprVersions.addNode(literal, required);
         }
         if (resolution.relations.get(node) instanceof SystemView view) {
-            required.add(LATER_VIEWS.getOrDefault(view.name(), 0), "the view " + view.name());
+            required.add(view.traits().since(), "the view " + view.name());
         }
         if (node instanceof TypeName name && !resolution.userTypes.containsKey(name)) {
             SqlType type = Types.byName(name.name().last());

@@ -4,6 +4,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -125,8 +126,25 @@ public final class Acls {
                 .orElse(0);
     }
 
+    /// The grants that a system relation begins with.
+    public static List<Grant> initial(SystemView view) {
+        long owner = RoleDirectory.SUPERUSER;
+        Grant own = grant(owner, owner, Kind.TABLE.rights());
+        Set<Right> reading = Set.of(Right.SELECT);
+        return switch (view.traits().readers()) {
+            case PUBLIC -> List.of(own, grant(RightsDescriptor.PUBLIC, owner, reading));
+            case PG_READ_ALL_STATS ->
+                    List.of(own, grant(RoleDirectory.READ_ALL_STATS, owner, reading));
+            case SUPERUSERS -> List.of(own);
+        };
+    }
+
     /// Of the objects that a cluster begins with.
     private static @Nullable List<Grant> initial(Schema schema, long object) {
+        SystemView view = object < SystemView.OIDS_END ? schema.systemView(object) : null;
+        if (view != null) {
+            return initial(view);
+        }
         if (object == Schema.PUBLIC_OID) {
             long owner = owner(schema, object);
             return List.of(

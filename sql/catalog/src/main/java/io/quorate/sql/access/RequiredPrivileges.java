@@ -35,17 +35,6 @@ public final class RequiredPrivileges {
     /// Stands for the role that runs the statement, where else the oid of a view stands for that view's owner.
     public static final long INVOKER = 0;
 
-    /// The system catalogs that are not public.
-    private static final Set<String> RESTRICTED =
-            Set.of(
-                    "pg_authid",
-                    "pg_hba_file_rules",
-                    "pg_shadow",
-                    "pg_statistic",
-                    "pg_statistic_ext_data",
-                    "pg_user_mapping",
-                    "pg_largeobject");
-
     private final List<String> namespaces;
     private final List<Need> needs;
     private final List<Named> named;
@@ -97,11 +86,6 @@ public final class RequiredPrivileges {
 
     public AppliedPolicies policies() {
         return policies;
-    }
-
-    /// Whether every role may read a system view.
-    public static boolean isPublic(String namespace, String name) {
-        return !namespace.equals(Schema.PG_CATALOG) || !RESTRICTED.contains(name);
     }
 
     /// Whose privileges a view's query needs: its owner's, as a rule. A temporary view has no owner but the session.
@@ -197,12 +181,11 @@ public final class RequiredPrivileges {
             SequenceDescriptor sequence =
                     relation instanceof SystemView ? schema.sequence(relation.oid()) : null;
             Securable object = sequence == null ? Securable.of(relation) : Securable.of(sequence);
-            if (relation instanceof SystemView
-                    && sequence == null
-                    && isPublic(relation.schema(), relation.name())) {
+            relations.put(relation.oid(), object);
+            if (relation instanceof SystemView && sequence == null) {
+                // It takes no lock, and every role may use its schema.
                 return;
             }
-            relations.put(relation.oid(), object);
             named.add(new Named(relation.oid(), relation instanceof ViewDescriptor));
             if (isLookedUp) {
                 namespaces.add(relation.schema());

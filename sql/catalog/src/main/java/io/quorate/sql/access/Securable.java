@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
@@ -31,8 +32,11 @@ import org.jspecify.annotations.Nullable;
 /// @param namespace the name of the schema that it is in; empty for a schema or a database
 public record Securable(Kind kind, long oid, String noun, String namespace, String name) {
     public static Securable of(Relation relation) {
-        return new Securable(
-                Kind.TABLE, relation.oid(), relation.kind(), relation.schema(), relation.name());
+        String noun =
+                relation instanceof SystemView view && view.traits().isTable()
+                        ? "table"
+                        : relation.kind();
+        return new Securable(Kind.TABLE, relation.oid(), noun, relation.schema(), relation.name());
     }
 
     public static Securable of(SequenceDescriptor sequence) {
@@ -89,16 +93,20 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         return all(schema, _ -> true);
     }
 
-    /// All databases, and the objects of this one that can have stored rights.
+    /// All databases, and the objects of this one that can have stored rights. A system relation is
+    /// among them only if it has some.
     public static List<Securable> all(Schema schema) {
         return all(schema, kind -> kind.storage() != CatalogKind.Storage.EMBEDDED);
     }
 
     private static List<Securable> all(Schema schema, Predicate<CatalogKind> isWanted) {
-        return withPartitions(
-                Stream.concat(schema.catalog().databases().stream(), schema.all().stream())
-                        .filter(each -> isWanted.test(each.catalogKind())),
-                schema);
+        List<Securable> all =
+                withPartitions(
+                        Stream.concat(schema.catalog().databases().stream(), schema.all().stream())
+                                .filter(each -> isWanted.test(each.catalogKind())),
+                        schema);
+        schema.systemViewsWithRights().forEach(view -> all.add(of(view)));
+        return all;
     }
 
     /// The objects that have owners and are not temporary, each table followed by its partitions in shared storage.

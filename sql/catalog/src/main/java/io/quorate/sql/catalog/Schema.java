@@ -348,24 +348,32 @@ public final class Schema {
     }
 
     /// Finds a relation: in `schema` if it is given, otherwise in pg_catalog and then along the search
-    /// path.
+    /// path. See [#isHidden] for the exception.
     public @Nullable Relation find(@Nullable String schema, String name, List<String> searchPath) {
         if (schema != null) {
             return findIn(candidates(schema, searchPath).getFirst(), name);
         }
         if (!searchPath.contains(PG_CATALOG)) {
             SystemView view = systemViews.find(PG_CATALOG, name);
-            if (view != null) {
+            if (view != null && !isHidden(view, searchPath)) {
                 return view;
             }
         }
         for (String candidate : searchPath) {
             Relation found = findIn(candidate, name);
-            if (found != null) {
+            if (found != null && !(found instanceof SystemView view && isHidden(view, searchPath))) {
                 return found;
             }
         }
         return null;
+    }
+
+    /// Whether the unqualified name of a system relation means a user's object. A relation that a
+    /// release adds comes after all of the search path, so that existing names keep their meaning.
+    public boolean isHidden(SystemView view, List<String> searchPath) {
+        return view.traits().postdatesUserObjects()
+                && (searchPath.stream().anyMatch(each -> isTaken(each, view.name()))
+                        || findType(null, view.name(), searchPath) != null);
     }
 
     public @Nullable SequenceDescriptor findSequence(
@@ -846,6 +854,17 @@ public final class Schema {
 
     public Collection<SystemView> systemViews() {
         return systemViews.all();
+    }
+
+    /// The system relations whose privileges are stored. They include those that the database had
+    /// under a newer version of PostgreSQL.
+    public List<SystemView> systemViewsWithRights() {
+        return objects().rights().keysFrom(0L, oid -> oid < SystemView.OIDS_END).stream()
+                .flatMap(oid ->
+                        Stream.of(PostgresVersion.values())
+                                .flatMap(each -> Stream.ofNullable(systemViews.in(each).find(oid)))
+                                .limit(1))
+                .toList();
     }
 
     /// Whether tables, indexes, sequences or views have that name, which they share one space of.

@@ -260,7 +260,8 @@ public record SchemaObjects(
 
     private boolean hasObject(long oid) {
         return descriptor(oid) != null
-                || oid == Schema.PUBLIC_OID
+                // The first schema `public` and the system relations have no descriptors.
+                || oid < SystemView.OIDS_END
                 || has(new CommentTarget(CommentTarget.RELATION, oid, 0));
     }
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rows the rows, one value per column
 /// @param storedRows further rows, which the statement reads through its transaction
 /// @param keys the columns that a scan can search by, the preferred one first
+/// @param traits what its definition says beside the columns
 public record SystemView(
         long oid,
         String schema,
@@ -32,8 +33,35 @@ public record SystemView(
         List<SystemColumn> columns,
         Rows rows,
         @Nullable StoredRows storedRows,
-        List<Key> keys)
+        List<Key> keys,
+        Traits traits)
         implements Relation {
+    /// The oids of system relations are lower.
+    public static final long OIDS_END = 14_000;
+
+    /// The rows of a relation whose kind of object or statistic Quorate does not have.
+    public static final Rows NO_ROWS = (_, _) -> {};
+
+    /// The kind, age and initial privileges of a system relation.
+    ///
+    /// @param isTable whether PostgreSQL stores the relation, and does not compute it as a view
+    /// @param since the cluster version of the release that added it; 0 up to release 0.5.0
+    public record Traits(boolean isTable, int since, Readership readers) {
+        public static final Traits PUBLIC_VIEW = new Traits(false, 0, Readership.PUBLIC);
+
+        /// Whether users may have given its name to their own relations, which then come first.
+        public boolean postdatesUserObjects() {
+            return since > 0;
+        }
+    }
+
+    /// Who may read a system relation until GRANT or REVOKE changes that.
+    public enum Readership {
+        PUBLIC,
+        PG_READ_ALL_STATS,
+        SUPERUSERS
+    }
+
     /// A column by whose value the view finds rows without computing all others.
     ///
     /// @param schemaColumn the column with the schema of a name, whose value narrows the search; -1 if there is none
@@ -98,7 +126,7 @@ public record SystemView(
     }
 
     public SystemView(long oid, String schema, String name, List<SystemColumn> columns, Rows rows) {
-        this(oid, schema, name, columns, rows, null, List.of());
+        this(oid, schema, name, columns, rows, null, List.of(), Traits.PUBLIC_VIEW);
     }
 
     /// For a view whose size does not grow with the catalog.
@@ -118,6 +146,11 @@ public record SystemView(
     @Override
     public String kind() {
         return "view";
+    }
+
+    /// Whether PostgreSQL has such a schema, and so privileges on the relation can be granted.
+    public boolean takesGrants() {
+        return schema.equals(Schema.PG_CATALOG) || schema.equals(InformationDomains.SCHEMA);
     }
 
     /// Its rows as record values, for a function that returns them.
@@ -145,6 +178,8 @@ public record SystemView(
     /// @param sessions those of the cluster
     /// @param activity the sessions with their locks
     /// @param usage the counters of a database's tables, or for [Catalog#SHARED] those of all databases
+    /// @param transactionUsage the counts of the session's running transaction
+    /// @param query the statement that the client sent
     /// @param nowMicros when the transaction began; microseconds since 2000-01-01 UTC
     public record SystemContext(
             Schema schema,
@@ -157,6 +192,8 @@ public record SystemView(
             Supplier<ClusterActivity> activity,
             Function<List<SequenceDescriptor>, List<SequencePosition>> positions,
             LongFunction<UsageTotals> usage,
+            Supplier<UsageTotals> transactionUsage,
+            Supplier<String> query,
             long nowMicros,
             Supplier<List<String>> searchPath,
             Supplier<SessionFormat> format,

@@ -169,7 +169,7 @@ final class Drops {
     private @Nullable CommentTarget findRelation(QualifiedName name) {
         Relation found =
                 changes.known().find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
-        if (found == null) {
+        if (found == null || isSkipped(found, name)) {
             return null;
         }
         String kind = statement.kind().sql().toLowerCase(Locale.ROOT);
@@ -189,6 +189,15 @@ final class Drops {
                     "permission denied: \"" + view.name() + "\" is a system catalog");
         }
         return relation(found.oid());
+    }
+
+    /// Whether IF EXISTS passes over a system relation whose name a user's relation may have, as
+    /// in a script that drops and creates its own.
+    private boolean isSkipped(Relation found, QualifiedName name) {
+        return statement.ifExists()
+                && name.qualifier().isEmpty()
+                && found instanceof SystemView view
+                && view.traits().postdatesUserObjects();
     }
 
     /// The first step of DROP INDEX CONCURRENTLY; null if nothing is left to do.

@@ -300,6 +300,8 @@ final class SessionParts implements AutoCloseable {
                             : newest.stream().map(services.sequences()::position).toList();
                 };
         LongFunction<UsageTotals> usage = session.usage()::read;
+        Supplier<UsageTotals> transactionUsage = session.usage()::readTransaction;
+        Supplier<String> query = session::currentQuery;
         Supplier<List<String>> searchPath = session::searchPath;
         Supplier<SessionFormat> format = session::format;
         Consumer<String> warnings = message -> session.warn("01000", message);
@@ -316,6 +318,8 @@ final class SessionParts implements AutoCloseable {
                     activity,
                     positions,
                     usage,
+                    transactionUsage,
+                    query,
                     session.transactions().clock().transactionMicros(),
                     searchPath,
                     format,

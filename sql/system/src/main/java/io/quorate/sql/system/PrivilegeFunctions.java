@@ -5,7 +5,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
-import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -47,6 +46,10 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
     private static final Pattern ITEM =
             Pattern.compile("(\"(?:[^\"]|\"\")*+\"|\\w*)=([a-zA-Z*]*)/(\"(?:[^\"]|\"\")*+\"|\\w+)");
     private static final String GRANT_OPTION = " WITH GRANT OPTION";
+
+    /// No grant allows these on a system relation.
+    private static final Set<Right> WRITES =
+            Set.of(Right.INSERT, Right.UPDATE, Right.DELETE, Right.TRUNCATE);
 
     public static boolean answers(String function) {
         return function.startsWith("has_")
@@ -135,11 +138,8 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
         if (column != null && number >= 0 && !Acls.columns(relation).containsKey(number)) {
             return null;
         }
-        if (sequence == null
-                && relation instanceof SystemView
-                && RequiredPrivileges.isPublic(relation.schema(), relation.name())) {
-            return onBuiltIn(who, valid, Right.SELECT, wanted);
-        }
+        boolean isReadOnly =
+                sequence == null && relation instanceof SystemView && !who.isSuperuser();
         Securable object = sequence != null ? Securable.of(sequence) : Securable.of(relation);
         Set<Integer> columns =
                 kind.equals("any_column") ? Acls.columns(relation).keySet() : Set.of(number);
@@ -147,7 +147,8 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
                 wanted,
                 valid,
                 (right, withOption) ->
-                        columns.stream()
+                        !(isReadOnly && WRITES.contains(right))
+                                && columns.stream()
                                 .anyMatch(each ->
                                         withOption
                                                 ? who.mayGrant(right, object, each)

@@ -14,6 +14,8 @@ import io.quorate.sql.system.informationschema.InformationColumns;
 import io.quorate.sql.system.informationschema.InformationPrivileges;
 import io.quorate.sql.system.informationschema.InformationRoutines;
 import io.quorate.sql.system.informationschema.InformationSchema;
+import io.quorate.sql.system.informationschema.InformationTypes;
+import io.quorate.sql.system.informationschema.InformationUsage;
 import io.quorate.sql.system.pgcatalog.CatalogNames;
 import io.quorate.sql.system.pgcatalog.ClassFamily;
 import io.quorate.sql.system.pgcatalog.CollationFamily;
@@ -53,9 +55,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The system's own relations and the functions over them.
 ///
-/// What a relation looks like stands in the files `*.relations`; what is in it is computed by the
-/// family of its kind. To add a relation add it to the file; to fill it, register its content with
-/// the family.
+/// What a relation looks like stands in the files `*.relations`, which list all of PostgreSQL's. What is
+/// in it is computed by the family of its kind. To fill a relation, register its content with the
+/// family.
 public final class SystemCatalog {
     /// Built when a database first needs them.
     private final Map<PostgresVersion, Views> byVersion = new ConcurrentHashMap<>();
@@ -97,21 +99,16 @@ public final class SystemCatalog {
     }
 
     private Views build(PostgresVersion version) {
-        List<SystemView> more = ofNode.apply(version);
+        List<SystemView> more = new ArrayList<>(ofNode.apply(version));
+        more.add(MetricsView.of(metrics));
 
         List<Shape> shapes = new ArrayList<>(Shape.read(Schema.PG_CATALOG, version));
         shapes.addAll(Shape.read(Oids.INFORMATION_SCHEMA, version));
-        // Listed, the views of quorate_internal would be a user's for pg_dump and other tools.
-        more.stream()
-                .filter(view -> !view.schema().equals(Oids.INTERNAL_SCHEMA))
-                .forEach(view ->
-                        shapes.add(
-                                new Shape(
-                                        view.schema(),
-                                        view.name(),
-                                        view.oid(),
-                                        false,
-                                        view.columns())));
+        List<Shape> internal = new ArrayList<>();
+        for (SystemView view : more) {
+            (view.schema().equals(Oids.INTERNAL_SCHEMA) ? internal : shapes)
+                    .add(new Shape(view.schema(), view.name(), view.oid(), view.columns()));
+        }
         Contents contents =
                 new Contents(
                         context ->
@@ -124,6 +121,7 @@ public final class SystemCatalog {
         RoleFamily.register(contents);
         new ClassFamily(
                         shapes,
+                        internal,
                         version,
                         types,
                         schema -> definitions(schema, List.of(), SessionFormat.DEFAULT))
@@ -133,7 +131,7 @@ public final class SystemCatalog {
         new TypeFamily(types, indexes).register(contents);
         CollationFamily.register(contents);
         new RoutineFamily(functions).register(contents);
-        new ClusterFamily().register(contents);
+        new ClusterFamily().register(contents, version);
         ConnectionFamily.register(contents);
         LockFamily.register(contents);
         UsageFamily.register(contents);
@@ -154,8 +152,9 @@ public final class SystemCatalog {
         new InformationColumns(shapes).register(contents);
         InformationPrivileges.register(contents);
         InformationRoutines.register(contents);
+        InformationTypes.register(contents);
+        InformationUsage.register(contents);
         Views views = new Views();
-        views.add(MetricsView.of(metrics));
         shapes.forEach(shape -> views.add(contents.view(shape)));
         more.forEach(views::add);
         contents.checkAllUsed();

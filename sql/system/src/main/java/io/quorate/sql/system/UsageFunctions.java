@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.catalog.statistics.UsageCounter.Kind;
+import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.system.pgcatalog.UsageFamily;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,15 @@ public record UsageFunctions(SystemContext context) {
             case "tuples_updated" -> count(Kind.UPDATES.of(oid));
             case "tuples_hot_updated" -> count(Kind.HOT_UPDATES.of(oid));
             case "tuples_deleted" -> count(Kind.DELETES.of(oid));
+            case "analyze_count" -> ofTables().ofAnalyses(Kind.ANALYSES.of(oid));
+            case "autoanalyze_count" -> ofTables().ofAnalyses(Kind.AUTOMATIC_ANALYSES.of(oid));
+            case "last_analyze_time" -> UsageFamily.analysisMicros(ofTables(), Kind.LAST_ANALYSIS.of(oid));
+            case "last_autoanalyze_time" ->
+                    UsageFamily.analysisMicros(ofTables(), Kind.LAST_AUTOMATIC_ANALYSIS.of(oid));
+            case "mod_since_analyze" -> {
+                TableDescriptor table = schema.table(oid);
+                yield table == null ? Long.valueOf(0) : UsageFamily.unanalyzedRows(ofTables(), table);
+            }
             case "db_xact_commit" -> count(Kind.COMMITS.of(oid));
             case "db_xact_rollback" -> count(Kind.ROLLBACKS.of(oid));
             case "db_deadlocks" -> count(Kind.DEADLOCKS.of(oid));
@@ -51,11 +61,11 @@ public record UsageFunctions(SystemContext context) {
     }
 
     private @Nullable Long count(UsageCounter counter) {
-        return context.usage()
-                .apply(
-                        counter.kind().isOfDatabase()
-                                ? Catalog.SHARED
-                                : context.schema().databaseOid())
+        return (counter.kind().isOfDatabase() ? context.usage().apply(Catalog.SHARED) : ofTables())
                 .get(counter);
+    }
+
+    private UsageTotals ofTables() {
+        return context.usage().apply(context.schema().databaseOid());
     }
 }

@@ -18,7 +18,20 @@ public record UsageCounter(long object, long index, Kind kind) {
         DELETES,
         COMMITS,
         ROLLBACKS,
-        DEADLOCKS;
+        DEADLOCKS,
+        /// This kind and the following are counted from cluster version 6 on.
+        ANALYSES,
+        AUTOMATIC_ANALYSES,
+        ANALYSIS_MICROS,
+        AUTOMATIC_ANALYSIS_MICROS,
+        /// When the last ANALYZE ended, in milliseconds since 1970.
+        LAST_ANALYSIS,
+        LAST_AUTOMATIC_ANALYSIS;
+
+        /// Whether the values are points in time, of which the latest counts. All others are summed.
+        public boolean isTime() {
+            return this == LAST_ANALYSIS || this == LAST_AUTOMATIC_ANALYSIS;
+        }
 
         public boolean isOfDatabase() {
             return this == COMMITS || this == ROLLBACKS || this == DEADLOCKS;

@@ -22,7 +22,8 @@ public final class UsageTally {
 
     public void add(UsageCounter counter, long value) {
         if (value > 0) {
-            counts.computeIfAbsent(counter, _ -> new long[1])[0] += value;
+            long[] total = counts.computeIfAbsent(counter, _ -> new long[1]);
+            total[0] = counter.kind().isTime() ? Math.max(total[0], value) : total[0] + value;
         }
     }
 
@@ -35,6 +36,11 @@ public final class UsageTally {
     public long get(UsageCounter counter) {
         long[] value = counts.get(counter);
         return value == null ? 0 : value[0];
+    }
+
+    /// Forgets the counts. Not for use during an attempt.
+    public void clear() {
+        counts.clear();
     }
 
     /// Attempts nest, and each needs its [#endAttempt].

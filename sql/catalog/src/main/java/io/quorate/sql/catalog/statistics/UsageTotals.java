@@ -7,7 +7,20 @@ import org.jspecify.annotations.Nullable;
 /// The cluster's usage counters, either of the tables of one database or of all databases themselves.
 ///
 /// @param resetMillis by database, the time of its last reset since 1970
-public record UsageTotals(UsageTally counts, Map<Long, Long> resetMillis) {
+/// @param unanalyzedRows by table, the rows that have changed since its last ANALYZE. Null before
+///     cluster version 6, when nothing about ANALYZE is counted
+public record UsageTotals(
+        UsageTally counts, Map<Long, Long> resetMillis, @Nullable Map<Long, Long> unanalyzedRows) {
+    /// For counts of scans and changed rows alone.
+    public UsageTotals(UsageTally counts) {
+        this(counts, Map.of(), null);
+    }
+
+    /// Returns a counter about ANALYZE, or null while those are not counted.
+    public @Nullable Long ofAnalyses(UsageCounter counter) {
+        return unanalyzedRows == null ? null : get(counter);
+    }
+
     public @Nullable Long get(UsageCounter counter) {
         return sum(List.of(counter));
     }

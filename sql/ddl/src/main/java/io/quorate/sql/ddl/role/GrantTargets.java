@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.CatalogObject;
@@ -96,6 +97,10 @@ final class GrantTargets {
     }
 
     static int column(Name name, Securable object, Schema schema) {
+        if (schema.systemView(object.oid()) != null) {
+            throw DdlErrors.unsupported(
+                    "a privilege on columns of a system catalog", name.position());
+        }
         Relation relation = schema.relation(object.oid());
         if (relation == null) {
             throw new QuorateException(
@@ -142,6 +147,12 @@ final class GrantTargets {
                                     || each.noun().equals("procedure")
                                             == (statement.kind() == ObjectKind.PROCEDURE))
                     .forEach(objects::add);
+            // Release 0.5.0 accepts the statement, and leaves the system relations out.
+            if (kind == Kind.TABLE && session.changes().allows(ClusterFeature.SYSTEM_GRANTS)) {
+                schema.systemViews().stream()
+                        .filter(view -> view.takesGrants() && view.schema().equals(name.last()))
+                        .forEach(view -> objects.add(Securable.of(view)));
+            }
         }
         return objects;
     }
@@ -149,6 +160,9 @@ final class GrantTargets {
     /// An object that has an owner, which a temporary one has not.
     static Securable object(ObjectKind kind, QualifiedName name, DdlSession session) {
         Securable object = find(kind, name, session);
+        if (session.changes().known().systemView(object.oid()) != null) {
+            throw DdlErrors.unsupported("another owner of a system catalog", name.position());
+        }
         if (object.isTemporary()) {
             throw DdlErrors.unsupported(
                     "an owner or a default privilege for a temporary object", name.position());
@@ -185,8 +199,9 @@ final class GrantTargets {
         Schema schema = session.changes().known();
         String namespace = ObjectNames.schemaOf(name);
         Relation relation = schema.find(namespace, name.last(), session.searchPath());
-        if (relation instanceof SystemView) {
-            throw DdlErrors.unsupported("a privilege on a system catalog", name.position());
+        if (relation instanceof SystemView view && !view.takesGrants()) {
+            throw DdlErrors.unsupported(
+                    "a privilege on a view of " + view.schema(), name.position());
         }
         if (relation != null && kind == ObjectKind.SEQUENCE) {
             throw new QuorateException(

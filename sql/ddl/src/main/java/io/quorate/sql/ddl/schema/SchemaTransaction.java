@@ -356,6 +356,9 @@ public final class SchemaTransaction {
     }
 
     public void put(RightsDescriptor rights) {
+        if (known().systemView(rights.object()) != null) {
+            ClusterFeature.SYSTEM_GRANTS.require(manager.env());
+        }
         boolean isOfDatabase = catalog().database(rights.object()) != null;
         changeRow(
                 new CatalogDiff.Row(

@@ -10,6 +10,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.catalog.statistics.UsageTally;
@@ -18,6 +19,7 @@ import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -124,8 +126,12 @@ public final class ClusterUsage {
 
     /// By table, the rows that have changed since it was analyzed, on the nodes that answer.
     SortedMap<Long, Long> changedRows(Catalog catalog) {
+        return changedRows(ask(nodes.get(), Request.LIST_CHANGES).values(), catalog);
+    }
+
+    private static SortedMap<Long, Long> changedRows(Collection<Reply> replies, Catalog catalog) {
         SortedMap<Long, Long> sums = new TreeMap<>();
-        for (Reply reply : ask(nodes.get(), Request.LIST_CHANGES).values()) {
+        for (Reply reply : replies) {
             for (NodeUsage.Changes changes : reply.changes()) {
                 if (changes.analyzedMillis()
                         == NodeUsage.analyzedMillis(catalog.table(changes.table()))) {
@@ -140,8 +146,10 @@ public final class ClusterUsage {
     ///
     /// @param onUnsaved takes each node whose latest counts are missing
     UsageTotals read(long scope, UsageTally own, Consumer<NodeId> onUnsaved) {
-        saveAll(Request.SAVE, onUnsaved);
-        return store.read(scope, own);
+        boolean countsAnalyses = ClusterFeature.ANALYZE_COUNTERS.isActive(env);
+        Collection<Reply> replies = saveAll(Request.SAVE, onUnsaved);
+        return store.read(
+                scope, own, countsAnalyses ? changedRows(replies, schemas.catalog()) : null);
     }
 
     /// @param onUnsaved takes each node that may still add older counts
@@ -150,7 +158,7 @@ public final class ClusterUsage {
         store.reset(database, which);
     }
 
-    private void saveAll(Request request, Consumer<NodeId> onUnsaved) {
+    private Collection<Reply> saveAll(Request request, Consumer<NodeId> onUnsaved) {
         List<NodeId> all = nodes.get();
         Map<NodeId, Reply> replies = ask(all, request);
         Cancellation.check();
@@ -160,6 +168,7 @@ public final class ClusterUsage {
                 onUnsaved.accept(node);
             }
         }
+        return replies.values();
     }
 
     private Map<NodeId, Reply> ask(List<NodeId> asked, Request request) {
@@ -168,14 +177,18 @@ public final class ClusterUsage {
 
     private Reply handle(Request request) {
         if (request == Request.LIST_CHANGES) {
-            Catalog catalog = schemas.leases().current();
-            return new Reply(catalog == null ? List.of() : counters.changes(catalog), false);
+            return new Reply(ownChanges(), false);
         }
         boolean isSaved = Boolean.TRUE.equals(save().await(env, SAVE_NANOS));
         if (request == Request.SAVE_FOR_RESET) {
             counters.noteReset();
         }
-        return new Reply(List.of(), isSaved);
+        return new Reply(ownChanges(), isSaved);
+    }
+
+    private List<NodeUsage.Changes> ownChanges() {
+        Catalog catalog = schemas.leases().current();
+        return catalog == null ? List.of() : counters.changes(catalog);
     }
 
     private void saveIfDue() {

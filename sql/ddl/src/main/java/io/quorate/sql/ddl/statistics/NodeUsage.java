@@ -22,6 +22,9 @@ final class NodeUsage {
     private final Map<UsageCounter, Cell> cells = new ConcurrentHashMap<>();
     private final Map<Long, Baseline> baselines = new ConcurrentHashMap<>();
 
+    /// The values of the counters that [hold a time][Kind#isTime], until they are taken to be saved.
+    private final Map<UsageCounter, Long> unsavedTimes = new ConcurrentHashMap<>();
+
     /// @param analyzedMillis identifies the statistics
     record Changes(long table, long analyzedMillis, long rows) {}
 
@@ -59,6 +62,10 @@ final class NodeUsage {
         if (cell == null) {
             if (!exists(counter, catalog)) {
                 return false;
+            }
+            if (counter.kind().isTime()) {
+                unsavedTimes.merge(counter, count.value(), Math::max);
+                return true;
             }
             TableDescriptor table = counter.index() == 0 ? null : catalog.table(counter.object());
             boolean isSecondary = table != null && table.primary().oid() != counter.index();
@@ -111,6 +118,10 @@ final class NodeUsage {
                 cell.taken = total;
                 cell.isKnownUsed = true;
             }
+        });
+        unsavedTimes.forEach((counter, time) -> {
+            counts.add(new Count(counter, time));
+            unsavedTimes.remove(counter, time);
         });
         return counts;
     }

@@ -23,6 +23,9 @@ public final class SessionUsage {
     /// The counts of temporary and uncommitted objects, which only this session sees.
     private final UsageTally unshared = new UsageTally();
 
+    /// The counts that the running transaction has published.
+    private final UsageTally ofTransaction = new UsageTally();
+
     /// What the transaction has read, by scope.
     private final Map<Long, UsageTotals> snapshot = new TreeMap<>();
 
@@ -54,11 +57,13 @@ public final class SessionUsage {
         hasStatement &= continues;
         clearSnapshot();
         publish();
+        ofTransaction.clear();
     }
 
     /// Passes the counts so far to the node.
     public void publish() {
         for (Count count : tally.take()) {
+            ofTransaction.add(count.counter(), count.value());
             if (temporary.hasRelation(count.counter().object()) || !cluster.add(count)) {
                 unshared.add(count.counter(), count.value());
             }
@@ -67,6 +72,7 @@ public final class SessionUsage {
 
     /// Between transactions: publishes the counts of the objects that were created, and forgets those of dropped ones.
     public void publishCreated() {
+        ofTransaction.clear();
         for (Count count : unshared.take()) {
             if (temporary.hasRelation(count.counter().object())) {
                 unshared.add(count.counter(), count.value());
@@ -97,6 +103,12 @@ public final class SessionUsage {
                                                     + node.value()
                                                     + " are missing"));
                 });
+    }
+
+    /// Returns the counts of the running transaction's finished statements.
+    public UsageTotals readTransaction() {
+        publish();
+        return new UsageTotals(ofTransaction);
     }
 
     public void clearSnapshot() {

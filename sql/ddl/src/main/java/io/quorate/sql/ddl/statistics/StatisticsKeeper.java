@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
@@ -12,6 +13,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.catalog.statistics.UsageCounter.Kind;
+import io.quorate.sql.catalog.statistics.UsageTally.Count;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -33,6 +36,9 @@ import org.slf4j.LoggerFactory;
 /// nodes, and ends the plans that were made with very different ones; the table's own version stays, and nobody who
 /// writes to it need wait.
 public final class StatisticsKeeper implements JobSource {
+    /// The phase of a job that has its sample.
+    public static final String COMPUTING = "computing statistics";
+
     private static final Logger log = LoggerFactory.getLogger(StatisticsKeeper.class);
     private static final Duration INTERVAL = Duration.ofSeconds(45);
     private static final long LOOK_MILLIS = 60_000;
@@ -89,6 +95,22 @@ public final class StatisticsKeeper implements JobSource {
         usage.addUnanalyzed(table, rows);
     }
 
+    /// Runs an ANALYZE of a table, and returns what it adds to the usage counters.
+    public List<Count> counted(long table, boolean isAutomatic, Runnable analysis) {
+        long startNanos = env.clock().nanos();
+        analysis.run();
+        if (!ClusterFeature.ANALYZE_COUNTERS.isActive(env)) {
+            return List.of();
+        }
+        Kind runs = isAutomatic ? Kind.AUTOMATIC_ANALYSES : Kind.ANALYSES;
+        Kind duration = isAutomatic ? Kind.AUTOMATIC_ANALYSIS_MICROS : Kind.ANALYSIS_MICROS;
+        Kind end = isAutomatic ? Kind.LAST_AUTOMATIC_ANALYSIS : Kind.LAST_ANALYSIS;
+        return List.of(
+                new Count(runs.of(table), 1),
+                new Count(duration.of(table), (env.clock().nanos() - startNanos) / 1_000),
+                new Count(end.of(table), env.clock().wallMillis()));
+    }
+
     /// Makes a table's statistics anew, and tells all nodes at once.
     ///
     /// @param columnIds those to look at; empty for all
@@ -138,7 +160,7 @@ public final class StatisticsKeeper implements JobSource {
         return jobs.run(
                 new JobSpec(
                         JobSpec.Kind.ANALYZE,
-                        table.schema() + "." + table.name(),
+                        jobNameOf(table),
                         schema.databaseOid(),
                         role),
                 job ->
@@ -149,6 +171,11 @@ public final class StatisticsKeeper implements JobSource {
                                 sampler,
                                 job,
                                 reader));
+    }
+
+    /// Returns the description of the job that analyzes a table.
+    public static String jobNameOf(TableDescriptor table) {
+        return table.schema() + "." + table.name();
     }
 
     private List<Assignment> hiddenColumns(TableDescriptor table, Schema schema) {
@@ -252,7 +279,9 @@ public final class StatisticsKeeper implements JobSource {
             return;
         }
         try {
-            schemas.inBackground(publisher -> analyze(table, Set.of(), null, publisher, 0));
+            Runnable run =
+                    () -> schemas.inBackground(publisher -> analyze(table, Set.of(), null, publisher, 0));
+            counted(table.oid(), true, run).forEach(usage::add);
         } catch (QuorateException e) {
             log.info("table is analyzed later table={} why={}", table.name(), e.message());
         } catch (RuntimeException | InvariantBroken failure) {

@@ -132,7 +132,7 @@ final class TableAnalysis {
             Job job,
             InternalTransaction transaction) {
         TableAnalysis analysis = new TableAnalysis(env, table, sampler, job, transaction);
-        job.report("computing statistics", job.progress().done(), job.progress().total());
+        job.report(StatisticsKeeper.COMPUTING, job.progress().done(), job.progress().total());
         return analysis.result(hidden);
     }
 

@@ -106,7 +106,7 @@ final class UsageStore {
     }
 
     /// @param counts to which the saved ones are added
-    UsageTotals read(long scope, UsageTally counts) {
+    UsageTotals read(long scope, UsageTally counts, @Nullable Map<Long, Long> unanalyzedRows) {
         return transactions.dryRun(transaction -> {
             forEach(
                     transaction,
@@ -117,7 +117,7 @@ final class UsageStore {
                     transaction,
                     RESETS,
                     row -> resets.put(databaseOfReset(row), new ByteReader(row.value()).getLong()));
-            return new UsageTotals(counts, resets);
+            return new UsageTotals(counts, resets, unanalyzedRows);
         });
     }
 

@@ -122,7 +122,6 @@ final class VacuumStatements {
         }
     }
 
-    /// What only this transaction knows, it has to look at and keep by itself.
     private void analyze(TableDescriptor table, Set<Integer> columnIds) {
         if (!session.principal().mayMaintain(Securable.of(table))
                 && !session.principal().owns(Securable.of(session.schema().database()))) {
@@ -137,6 +136,13 @@ final class VacuumStatements {
             // Plans use the statistics of its partitions.
             return;
         }
+        session.usage()
+                .tally()
+                .addAll(statistics.counted(table.oid(), false, () -> renew(table, columnIds)));
+    }
+
+    /// What only this transaction knows, it has to look at and keep by itself.
+    private void renew(TableDescriptor table, Set<Integer> columnIds) {
         if (Schema.isTemporary(table.schema())) {
             analyzeWithin(table, columnIds);
         } else if (active.hasChanged(table)) {

@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.SystemView.OpenCursor;
 import io.quorate.sql.catalog.SystemView.PreparedStatement;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.internal.ClusterDefaults;
 import io.quorate.sql.lock.model.LockListing;
@@ -23,6 +24,7 @@ import io.quorate.sql.parse.source.PasswordText;
 import io.quorate.sql.system.pgcatalog.CollationFamily;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.RoleFamily;
+import io.quorate.sql.system.view.CatalogListing;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.NetworkTypes;
@@ -41,14 +43,16 @@ public final class ClusterFamily {
     /// PostgreSQL's number of UTF8.
     private static final long UTF8 = 6;
 
-    public void register(Contents contents) {
-        contents.ofSchema(PG_CATALOG, "pg_namespace", this::namespaces);
+    public void register(Contents contents, PostgresVersion version) {
+        contents.ofListing("pg_namespace", this::namespaces);
         contents.ofSchema(PG_CATALOG, "pg_database", this::databases);
         contents.ofSchema(PG_CATALOG, "pg_db_role_setting", ClusterFamily::databaseSettings);
         contents.ofSchema(PG_CATALOG, "pg_shdescription", ClusterFamily::sharedComments);
         contents.ofSchema(PG_CATALOG, "pg_extension", ClusterFamily::extensions);
         contents.ofSchema(
                 PG_CATALOG, "pg_available_extensions", ClusterFamily::availableExtensions);
+        contents.ofSchema(
+                PG_CATALOG, "pg_available_extension_versions", ClusterFamily::extensionVersions);
         contents.ofSchema(PG_CATALOG, "pg_tablespace", (schema, rows) -> tablespaces(rows));
         contents.ofSchema(PG_CATALOG, "pg_language", (schema, rows) -> languages(rows));
         contents.ofSession(PG_CATALOG, "pg_settings", ClusterFamily::settings);
@@ -58,10 +62,14 @@ public final class ClusterFamily {
 
         contents.ofSession(PG_CATALOG, "pg_stat_activity", ClusterFamily::sessions);
         contents.ofSession(PG_CATALOG, "pg_stat_progress_create_index", ClusterFamily::indexBuilds);
+        if (version.major() >= PostgresVersion.V18.major()) {
+            contents.ofSchema(PG_CATALOG, "pg_wait_events", (_, rows) -> waitEvents(rows));
+        }
     }
 
-    private void namespaces(Schema schema, RowSet rows) {
-        Oids.listedSchemas(schema, rows.subjects())
+    private void namespaces(CatalogListing listing, RowSet rows) {
+        Schema schema = listing.schema();
+        Oids.listedSchemas(listing, rows.subjects())
                 .forEach((name, oid) ->
                         rows.row()
                                 .set("oid", oid)
@@ -154,10 +162,7 @@ public final class ClusterFamily {
                     .set("extname", extension.name())
                     .set("extowner", extension.ownerIn(schema))
                     .set("extnamespace", extension.namespace())
-                    .set(
-                            "extrelocatable",
-                            available != AvailableExtension.PLPGSQL
-                                    && available != AvailableExtension.PG_CRON)
+                    .set("extrelocatable", isRelocatable(available))
                     .set("extversion", available.version())
                     .set("extconfig", dumped.isEmpty() ? null : SqlArray.of(SqlType.OID, dumped))
                     .set(
@@ -188,6 +193,25 @@ public final class ClusterFamily {
                     .set("installed_version", isInstalled ? each.version() : null)
                     .set("comment", each.comment());
         }
+    }
+
+    /// Each extension has one version. A trusted one needs only CREATE on the database.
+    private static void extensionVersions(Schema schema, RowSet rows) {
+        for (AvailableExtension each : AvailableExtension.values()) {
+            rows.row()
+                    .set("name", each.sqlName())
+                    .set("version", each.version())
+                    .set("installed", schema.database().extension(each.sqlName()) != null)
+                    .set("superuser", true)
+                    .set("trusted", each != AvailableExtension.PG_CRON)
+                    .set("relocatable", isRelocatable(each))
+                    .set("schema", isRelocatable(each) ? null : PG_CATALOG)
+                    .set("comment", each.comment());
+        }
+    }
+
+    private static boolean isRelocatable(AvailableExtension extension) {
+        return extension != AvailableExtension.PLPGSQL && extension != AvailableExtension.PG_CRON;
     }
 
     private static void tablespaces(RowSet rows) {
@@ -266,6 +290,20 @@ public final class ClusterFamily {
                         .set("wait_event", lockWaits.get(session.processId()));
             }
         }
+    }
+
+    /// Lists the events that [#sessions] can show.
+    private static void waitEvents(RowSet rows) {
+        waitEvent(rows, "Client", "ClientRead", "Waiting for the client's next message");
+        waitEvent(rows, "IPC", "MemoryQueue", "Waiting for a share of the node's memory");
+        waitEvent(rows, "Lock", "advisory", "Waiting for an advisory lock");
+        waitEvent(rows, "Lock", "object", "Waiting for a lock on an object of the catalog");
+        waitEvent(rows, "Lock", "relation", "Waiting for a lock on a table");
+        waitEvent(rows, "Lock", "transactionid", "Waiting for another transaction to end");
+    }
+
+    private static void waitEvent(RowSet rows, String type, String name, String description) {
+        rows.row().set("type", type).set("name", name).set("description", description);
     }
 
     /// Rows are counted as tuples; there are no blocks.

@@ -2,6 +2,7 @@ package io.quorate.sql.system.informationschema;
 
 import static io.quorate.sql.system.view.Oids.INFORMATION_SCHEMA;
 
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
@@ -26,6 +27,7 @@ import io.quorate.sql.type.DeclaredSize;
 import io.quorate.sql.type.SqlType;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// information_schema.columns.
@@ -52,9 +54,11 @@ public final class InformationColumns {
             if (!admits(rows, shape.schema(), shape.name())) {
                 continue;
             }
+            Predicate<Principal> readers = Readers.of(shape);
             int number = 0;
             for (RelationColumn column : shape.columns()) {
                 column(rows, shape.schema(), shape.name(), ++number, column)
+                        .visibleTo(readers)
                         .setYesNo("is_identity", false)
                         .setYesNo("is_updatable", false);
             }

@@ -7,6 +7,7 @@ import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
 import io.quorate.sql.catalog.Schema;
@@ -24,6 +25,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// information_schema: the roles of the reader, and the privileges that they have granted or been granted.
 public final class InformationPrivileges {
@@ -40,28 +43,24 @@ public final class InformationPrivileges {
                 INFORMATION_SCHEMA,
                 "administrable_role_authorizations",
                 (context, rows) -> memberships(context, rows, true));
-        for (String view : List.of("table_privileges", "role_table_grants")) {
+        register(contents, "table_privileges", "role_table_grants", InformationPrivileges::tables);
+        register(
+                contents, "column_privileges", "role_column_grants", InformationPrivileges::columns);
+        register(contents, "usage_privileges", "role_usage_grants", InformationPrivileges::usage);
+        register(
+                contents, "udt_privileges", "role_udt_grants", InformationPrivileges::compositeTypes);
+    }
+
+    /// @param grants the view that leaves out what the reader has only through PUBLIC
+    private static void register(
+            Contents contents, String privileges, String grants, Consumer<Listing> content) {
+        for (String view : List.of(privileges, grants)) {
             contents.ofSession(
                     INFORMATION_SCHEMA,
                     view,
                     (context, rows) ->
-                            tables(new Listing(context, rows, !view.startsWith("role"))));
+                            content.accept(new Listing(context, rows, view.equals(privileges))));
         }
-        for (String view : List.of("column_privileges", "role_column_grants")) {
-            contents.ofSession(
-                    INFORMATION_SCHEMA,
-                    view,
-                    (context, rows) ->
-                            columns(new Listing(context, rows, !view.startsWith("role"))));
-        }
-        contents.ofSession(
-                INFORMATION_SCHEMA,
-                "usage_privileges",
-                (context, rows) -> usage(new Listing(context, rows, true)));
-        contents.ofSession(
-                INFORMATION_SCHEMA,
-                "udt_privileges",
-                (context, rows) -> compositeTypes(new Listing(context, rows, true)));
     }
 
     private static void enabledRoles(SystemContext context, RowSet rows) {
@@ -104,7 +103,7 @@ public final class InformationPrivileges {
 
     private static void columns(Listing listing) {
         for (Securable object : listing.relations()) {
-            Acls.columns(Check.present(listing.schema.relation(object.oid()), "it was listed"))
+            Acls.columns(Check.present(listing.relationOf(object), "it was listed"))
                     .forEach((number, name) ->
                             listing.add(
                                     object,
@@ -159,12 +158,17 @@ public final class InformationPrivileges {
         List<Securable> relations() {
             return Securable.all(schema).stream()
                     .filter(object ->
-                            object.kind() == Kind.TABLE
+                            relationOf(object) != null
                                     && !object.noun().equals("materialized view"))
                     .filter(object ->
                             rows.admits("table_schema", object.namespace())
                                     && rows.admits("table_name", object.name()))
                     .toList();
+        }
+
+        @Nullable Relation relationOf(Securable object) {
+            Relation own = schema.relation(object.oid());
+            return own != null ? own : schema.systemView(object.oid());
         }
 
         /// @param prefix of the columns that name the object

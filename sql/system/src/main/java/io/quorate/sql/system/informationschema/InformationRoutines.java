@@ -4,23 +4,18 @@ import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
-import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
-import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
-import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
-import io.quorate.sql.type.SqlType;
-import java.util.List;
 import java.util.Locale;
 
-/// The views `routines`, `parameters` and `routine_privileges`, for users' routines.
+/// The views `routines`, `parameters`, `routine_privileges` and `role_routine_grants`, for users' routines.
 public final class InformationRoutines {
     private InformationRoutines() {}
 
@@ -29,7 +24,13 @@ public final class InformationRoutines {
         contents.ofDefinitions(
                 Oids.INFORMATION_SCHEMA, "parameters", InformationRoutines::parameters);
         contents.ofSchema(
-                Oids.INFORMATION_SCHEMA, "routine_privileges", InformationRoutines::privileges);
+                Oids.INFORMATION_SCHEMA,
+                "routine_privileges",
+                (schema, rows) -> privileges(schema, rows, true));
+        contents.ofSchema(
+                Oids.INFORMATION_SCHEMA,
+                "role_routine_grants",
+                (schema, rows) -> privileges(schema, rows, false));
     }
 
     private static void routines(SystemView.SystemContext context, RowSet rows) {
@@ -69,7 +70,7 @@ public final class InformationRoutines {
                             .setYesNo("as_locator", false)
                             .setYesNo("is_udt_dependent", false);
             if (routine.kind() != RoutineDescriptor.Kind.PROCEDURE) {
-                setType(row, "type_udt", routine.typeOid(), schema)
+                InformationTypes.setType(row, "type_udt", routine.typeOid(), schema)
                         .set("dtd_identifier", "0")
                         .setYesNo("is_null_call", attributes.isStrict());
             }
@@ -81,7 +82,7 @@ public final class InformationRoutines {
             int number = 0;
             for (RoutineDescriptor.Parameter parameter : routine.parameters()) {
                 RoutineDescriptor.Mode mode = parameter.mode();
-                setType(specific(rows, routine), "udt", parameter.typeOid(), schema)
+                InformationTypes.setType(specific(rows, routine), "udt", parameter.typeOid(), schema)
                         .visibleTo(Readers.of(Securable.of(routine)))
                         .set("ordinal_position", ++number)
                         .set("dtd_identifier", Integer.toString(number))
@@ -98,14 +99,14 @@ public final class InformationRoutines {
         }
     }
 
-    private static void privileges(Schema schema, RowSet rows) {
+    /// @param withPublic whether grants to PUBLIC count regardless of their grantor
+    private static void privileges(Schema schema, RowSet rows, boolean withPublic) {
         for (RoutineDescriptor routine : schema.routines()) {
             for (RightsDescriptor.Grant grant : Acls.grants(schema, Securable.of(routine))) {
                 boolean isPublic = grant.grantee() == RightsDescriptor.PUBLIC;
                 named(rows, routine)
                         .visibleTo(reader ->
-                                isPublic
-                                        || reader.hasPrivilegesOf(grant.grantee())
+                                (isPublic ? withPublic : reader.hasPrivilegesOf(grant.grantee()))
                                         || reader.hasPrivilegesOf(grant.grantor()))
                         .set("grantor", RoleDirectory.name(schema, grant.grantor()))
                         .set(
@@ -120,44 +121,21 @@ public final class InformationRoutines {
         }
     }
 
-    private static RowSet.Row specific(RowSet rows, RoutineDescriptor routine) {
+    static RowSet.Row specific(RowSet rows, RoutineDescriptor routine) {
         return rows.row()
                 .setDatabase("specific_catalog")
                 .set("specific_schema", routine.schema())
-                .set("specific_name", routine.name() + "_" + routine.oid());
+                .set("specific_name", specificName(routine));
     }
 
-    private static RowSet.Row named(RowSet rows, RoutineDescriptor routine) {
+    static String specificName(RoutineDescriptor routine) {
+        return routine.name() + "_" + routine.oid();
+    }
+
+    static RowSet.Row named(RowSet rows, RoutineDescriptor routine) {
         return specific(rows, routine)
                 .setDatabase("routine_catalog")
                 .set("routine_schema", routine.schema())
                 .set("routine_name", routine.name());
-    }
-
-    private static RowSet.Row setType(RowSet.Row row, String prefix, long oid, Schema schema) {
-        SqlType type = RoutineTypes.of(oid, schema);
-        TypeDescriptor made = schema.typeOrRowType(oid);
-        TypeDescriptor element = schema.typeOfElements(oid);
-        Relation view = schema.relation(oid);
-        String namespace =
-                made != null
-                        ? made.schema()
-                        : element != null
-                                ? element.schema()
-                                : view != null ? view.schema() : Schema.PG_CATALOG;
-        return row.setDatabase(prefix + "_catalog")
-                .set(prefix + "_schema", namespace)
-                .set(
-                        prefix + "_name",
-                        made != null
-                                ? made.name()
-                                : element != null ? schema.arrayNameOf(element) : type.name())
-                .set(
-                        "data_type",
-                        made == null && type.isArray()
-                                ? "ARRAY"
-                                : oid < Oids.FIRST_ASSIGNED
-                                        ? RoutineTypes.format(oid, schema, List.of())
-                                        : "USER-DEFINED");
     }
 }

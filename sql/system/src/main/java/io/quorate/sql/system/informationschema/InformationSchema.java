@@ -25,6 +25,7 @@ import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.pgcatalog.IndexFamily;
 import io.quorate.sql.system.pgcatalog.RoleFamily;
+import io.quorate.sql.system.view.CatalogListing;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
@@ -68,6 +69,7 @@ public final class InformationSchema {
     private void tables(Schema schema, RowSet rows) {
         for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
             table(rows, shape.schema(), shape.name())
+                    .visibleTo(Readers.of(shape))
                     .set("table_type", shape.table() ? "BASE TABLE" : "VIEW")
                     .setYesNo("is_insertable_into", false);
         }
@@ -104,7 +106,7 @@ public final class InformationSchema {
     private void views(Schema schema, Definitions definitions, RowSet rows) {
         for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
             if (!shape.table()) {
-                view(rows, shape.schema(), shape.name());
+                view(rows, shape.schema(), shape.name()).visibleTo(Readers.of(shape));
             }
         }
         for (ViewDescriptor view : rows.subjects().views()) {
@@ -147,7 +149,8 @@ public final class InformationSchema {
     }
 
     private void schemata(Schema schema, RowSet rows) {
-        for (String name : Oids.listedSchemas(schema, rows.subjects()).keySet()) {
+        CatalogListing listing = new CatalogListing(schema, false);
+        for (String name : Oids.listedSchemas(listing, rows.subjects()).keySet()) {
             rows.row()
                     .visibleTo(Readers.ofSchema(schema, name))
                     .setDatabase("catalog_name")

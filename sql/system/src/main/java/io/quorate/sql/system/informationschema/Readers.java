@@ -7,7 +7,9 @@ import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
+import io.quorate.sql.system.view.Shape;
 import java.util.function.Predicate;
 
 /// Who sees an object in information_schema: its owner, and for most views a role with some privilege on it.
@@ -32,6 +34,15 @@ final class Readers {
                 reader.owns(object)
                         || object.kind().rights().stream()
                                 .anyMatch(right -> reader.hasOnAnyColumn(right, object));
+    }
+
+    /// Of a system relation, and of each of its columns.
+    static Predicate<Principal> of(Shape shape) {
+        Securable object =
+                new Securable(Kind.TABLE, shape.oid(), "relation", shape.schema(), shape.name());
+        Predicate<Principal> privileged = of(object);
+        // Nearly every reader has SELECT, which is therefore checked first.
+        return reader -> reader.has(Right.SELECT, object) || privileged.test(reader);
     }
 
     static Predicate<Principal> ofColumn(Relation relation, int column) {

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.system.view.CatalogListing;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
@@ -25,36 +26,42 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// pg_class, pg_attribute, pg_attrdef and pg_description: relations of all kinds, their columns and
 /// what was said about them.
 public final class ClassFamily {
     private final List<Shape> systemRelations;
+    private final List<Shape> withInternalViews;
     private final boolean hasNullTargets;
     private final TypeTable types;
     private final Function<Schema, Definitions> definitionsIn;
 
     /// @param systemRelations those that have rows here beside the tables of users
+    /// @param internalViews those that only some listings show
     /// @param definitionsIn independent of any session
     public ClassFamily(
             List<Shape> systemRelations,
+            List<Shape> internalViews,
             PostgresVersion version,
             TypeTable types,
             Function<Schema, Definitions> definitionsIn) {
         this.definitionsIn = definitionsIn;
 
         this.systemRelations = List.copyOf(systemRelations);
+        withInternalViews = Stream.concat(systemRelations.stream(), internalViews.stream()).toList();
         this.types = types;
         hasNullTargets = version.has(Difference.NULL_STATISTICS_TARGET);
     }
 
     public void register(Contents contents) {
-        contents.ofSchema(Schema.PG_CATALOG, "pg_class", this::relations);
-        contents.ofSchema(Schema.PG_CATALOG, "pg_attribute", this::columns);
+        contents.ofListing("pg_class", this::relations);
+        contents.ofListing("pg_attribute", this::columns);
         contents.ofSchema(
                 Schema.PG_CATALOG,
                 "pg_attrdef",
@@ -62,8 +69,14 @@ public final class ClassFamily {
         contents.ofSchema(Schema.PG_CATALOG, "pg_description", ClassFamily::comments);
     }
 
-    private void relations(Schema schema, RowSet rows) {
-        for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
+    private Collection<Shape> systemRelationsIn(CatalogListing listing, RowSet rows) {
+        return rows.subjects()
+                .among(listing.showsInternal() ? withInternalViews : systemRelations, Shape::oid);
+    }
+
+    private void relations(CatalogListing listing, RowSet rows) {
+        Schema schema = listing.schema();
+        for (Shape shape : systemRelationsIn(listing, rows)) {
             relation(
                             schema,
                             rows,
@@ -72,7 +85,7 @@ public final class ClassFamily {
                             shape.name(),
                             shape.table() ? "r" : "v")
                     .set("relam", shape.table() ? Oids.HEAP : 0)
-                    .set("reltype", shape.oid())
+                    .set("reltype", shape.schema().equals(Oids.INTERNAL_SCHEMA) ? 0 : shape.oid())
                     .set("relnatts", shape.columns().size())
                     .set("relhasrules", !shape.table())
                     .set("relreplident", "n");
@@ -221,9 +234,10 @@ public final class ClassFamily {
                 .set("relispopulated", true);
     }
 
-    private void columns(Schema schema, RowSet rows) {
+    private void columns(CatalogListing listing, RowSet rows) {
+        Schema schema = listing.schema();
         Definitions definitions = definitionsIn.apply(schema);
-        for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
+        for (Shape shape : systemRelationsIn(listing, rows)) {
             columns(rows, shape.oid(), shape.columns());
         }
         rows.addTables(schema, this::tableColumns);

@@ -18,6 +18,12 @@ public final class CollationFamily {
     public static void register(Contents contents) {
         contents.ofSchema(Schema.PG_CATALOG, "pg_collation", CollationFamily::collations);
         contents.ofSchema(Oids.INFORMATION_SCHEMA, "collations", CollationFamily::standard);
+        contents.ofSchema(
+                Oids.INFORMATION_SCHEMA,
+                "collation_character_set_applicability",
+                (schema, rows) ->
+                        Collations.all(schema)
+                                .forEach(each -> name(rows.row(), each).set("character_set_name", "UTF8")));
     }
 
     private static void collations(Schema schema, RowSet rows) {

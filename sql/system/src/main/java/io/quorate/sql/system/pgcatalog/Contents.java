@@ -4,17 +4,19 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.system.view.CatalogListing;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.system.view.ViewCache;
 import io.quorate.sql.system.view.ViewKeys;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// What computes the rows of each relation. A relation for which nothing is registered is empty: we
-/// have no objects of its kind.
+/// What computes the rows of each relation. A relation for which nothing is registered is empty, and
+/// the manual must list it.
 public final class Contents {
     private final Map<String, Function<Shape, SystemView.Rows>> makers = new LinkedHashMap<>();
 
@@ -61,6 +63,14 @@ public final class Contents {
         put(schemaName, relation, shape -> cache.register(shape, schemaOf, content::fill));
     }
 
+    /// Rows of a table of pg_catalog that can also list `quorate_internal`.
+    public void ofListing(String relation, BiConsumer<CatalogListing, RowSet> content) {
+        put(
+                Schema.PG_CATALOG,
+                relation,
+                shape -> cache.register(shape, CatalogListing::of, content));
+    }
+
     /// Rows that are kept until the schema, or the reader's search path or formats, differ.
     public void ofDefinitions(String schemaName, String relation, OfDefinitions content) {
         put(
@@ -97,9 +107,10 @@ public final class Contents {
                 shape.schema(),
                 shape.name(),
                 shape.columns(),
-                maker == null ? (_, _) -> {} : maker.apply(shape),
+                maker == null ? SystemView.NO_ROWS : maker.apply(shape),
                 stored.remove(shape.schema() + "." + shape.name()),
-                new ViewKeys(shape).all());
+                new ViewKeys(shape).all(),
+                shape.traits());
     }
 
     /// To be called when all views are made.

@@ -119,11 +119,16 @@ public final class ObjectIndex {
                         ? effective(searchPath)
                         : schema.candidates(schemaName, searchPath)) {
             Named found = relationIn(candidate, name);
-            if (found != null) {
+            if (found != null && (schemaName != null || !isHidden(found, searchPath))) {
                 return found;
             }
         }
         return null;
+    }
+
+    private boolean isHidden(Named relation, List<String> searchPath) {
+        SystemView view = schema.systemView(relation.oid());
+        return view != null && schema.isHidden(view, searchPath);
     }
 
     private @Nullable Named relationIn(String schemaName, String name) {

@@ -11,8 +11,10 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
 import io.quorate.sql.parse.print.Identifiers;
@@ -52,6 +54,8 @@ public final class RoleFamily {
                 RoleFamily::members,
                 RoleFamily::warnOfUndumpedOptions);
         contents.ofSchema(PG_CATALOG, "pg_default_acl", RoleFamily::defaultRights);
+        contents.ofSchema(PG_CATALOG, "pg_init_privs", RoleFamily::initialRights);
+        contents.ofSchema(PG_CATALOG, "pg_shdepend", RoleDependencies::list);
     }
 
     private static void roles(Schema schema, RowSet rows, boolean isView) {
@@ -201,6 +205,20 @@ public final class RoleFamily {
         }
     }
 
+    /// pg_dump writes only the differences from these privileges.
+    private static void initialRights(Schema schema, RowSet rows) {
+        for (SystemView view : schema.systemViews()) {
+            if (view.schema().equals(PG_CATALOG)) {
+                List<Grant> grants = Acls.listedOnTable(schema, Oids.SUPERUSER, Acls.initial(view));
+                rows.row()
+                        .set("objoid", view.oid())
+                        .set("classoid", CommentTarget.RELATION)
+                        .set("privtype", "i")
+                        .set("initprivs", items(schema, grants));
+            }
+        }
+    }
+
     /// The rows of `pg_db_role_setting` that are about roles.
     public static void settings(Schema schema, RowSet rows) {
         for (RoleDescriptor role : schema.roles()) {
@@ -243,7 +261,9 @@ public final class RoleFamily {
                 all == null
                         ? List.of()
                         : all.stream().filter(grant -> grant.column() == column).toList();
-        if (column == 0 && !grants.isEmpty() && schema.relation(object) != null) {
+        if (column == 0
+                && !grants.isEmpty()
+                && (schema.relation(object) != null || schema.systemView(object) != null)) {
             grants = Acls.listedOnTable(schema, owner(schema, object), grants);
         }
         return all == null || (grants.isEmpty() && column > 0) ? null : items(schema, grants);

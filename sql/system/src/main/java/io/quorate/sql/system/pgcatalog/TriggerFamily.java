@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.parse.print.AstPrinter;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_trigger`, `information_schema.triggers` and `pg_get_triggerdef`.
+/// `pg_trigger`, `information_schema.triggers`, `triggered_update_columns` and `pg_get_triggerdef`.
 public final class TriggerFamily {
     // The bits of `tgtype`.
     private static final int ROW = 1;
@@ -45,6 +46,8 @@ public final class TriggerFamily {
     public static void register(
             Contents contents, BiFunction<Schema, List<String>, Definitions> definitions) {
         contents.ofSchema(Schema.PG_CATALOG, "pg_trigger", TriggerFamily::triggers);
+        contents.ofSchema(
+                "information_schema", "triggered_update_columns", TriggerFamily::updateColumns);
         contents.ofSession(
                 "information_schema",
                 "triggers",
@@ -105,6 +108,29 @@ public final class TriggerFamily {
                                                 .map(each -> each + '\0')
                                                 .collect(Collectors.joining())))
                         .set("tgqual", trigger.expressionSql());
+            }
+        }
+    }
+
+    /// Lists the columns of UPDATE OF, for those who may change or refer to them.
+    private static void updateColumns(Schema schema, RowSet rows) {
+        for (TableDescriptor table : withTriggers(rows.subjects())) {
+            Securable object = Securable.of(table);
+            for (TriggerDescriptor trigger : table.triggers()) {
+                for (int id : trigger.columnIds()) {
+                    rows.row()
+                            .visibleTo(reader ->
+                                    reader.owns(object)
+                                            || Stream.of(Right.INSERT, Right.UPDATE, Right.REFERENCES)
+                                                    .anyMatch(right -> reader.hasOnColumn(right, object, id)))
+                            .setDatabase("trigger_catalog")
+                            .set("trigger_schema", table.schema())
+                            .set("trigger_name", trigger.name())
+                            .setDatabase("event_object_catalog")
+                            .set("event_object_schema", table.schema())
+                            .set("event_object_table", table.name())
+                            .set("event_object_column", table.columns().get(table.positionOf(id)).name());
+                }
             }
         }
     }

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_subscription`, `pg_subscription_rel`, `pg_stat_subscription` and `quorate_internal.subscriptions`. They show the state that
-/// was committed last.
+/// `pg_subscription`, `pg_subscription_rel`, `pg_stat_subscription`, `pg_stat_subscription_stats` and
+/// `quorate_internal.subscriptions`. They show the state that was committed last.
 public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
     private static final String HIDDEN = "<insufficient privilege>";
     private static final Shape STATUS =
@@ -33,7 +33,6 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
                     Oids.INTERNAL_SCHEMA,
                     "subscriptions",
                     13_940,
-                    false,
                     List.of(
                             new SystemColumn("name", SqlType.TEXT, true),
                             new SystemColumn("state", SqlType.TEXT, true),
@@ -69,6 +68,8 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
         contents.ofSession(Schema.PG_CATALOG, "pg_subscription", this::listSubscriptions);
         contents.ofSession(Schema.PG_CATALOG, "pg_subscription_rel", this::listTables);
         contents.ofSession(Schema.PG_CATALOG, "pg_stat_subscription", this::listWorkers);
+        contents.ofSession(
+                Schema.PG_CATALOG, "pg_stat_subscription_stats", SubscriptionViews::listErrorCounts);
     }
 
     public SystemView status() {
@@ -137,6 +138,15 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
                         .set("last_msg_receipt_time", progress.savedMicros())
                         .set("latest_end_lsn", positive(progress.position()))
                         .set("latest_end_time", progress.sourceMicros());
+            }
+        }
+    }
+
+    /// Only the last error is kept, so the counts are null.
+    private static void listErrorCounts(SystemContext context, RowSet rows) {
+        for (Schema schema : context.schema().catalog().schemas()) {
+            for (Subscription each : Subscription.allIn(schema.objects())) {
+                rows.row().set("subid", each.oid()).set("subname", each.name());
             }
         }
     }

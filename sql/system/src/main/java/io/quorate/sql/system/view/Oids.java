@@ -65,8 +65,9 @@ public final class Oids {
     }
 
     /// The schemas that catalogs list. Tools would take `quorate_internal` for a user's schema, and
-    /// dump or clean it, so it is left out unless a user has put something there.
-    public static Map<String, Long> listedSchemas(Schema schema, Subjects subjects) {
+    /// dump or clean it, so it is left out unless a user has put something there or the listing shows it.
+    public static Map<String, Long> listedSchemas(CatalogListing listing, Subjects subjects) {
+        Schema schema = listing.schema();
         Map<String, Long> listed = new TreeMap<>();
         subjects.among(SCHEMAS.entrySet(), Map.Entry::getValue)
                 .forEach(each -> listed.put(each.getKey(), each.getValue()));
@@ -79,6 +80,7 @@ public final class Oids {
                 .forEach(each -> listed.put(each.name(), each.oid()));
         Long internal = listed.get(INTERNAL_SCHEMA);
         if (internal != null
+                && !listing.showsInternal()
                 && !hasMembers(new NamespaceDescriptor(internal, INTERNAL_SCHEMA), schema)) {
             listed.remove(INTERNAL_SCHEMA);
         }

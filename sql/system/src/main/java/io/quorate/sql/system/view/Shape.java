@@ -2,8 +2,10 @@ package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.SystemView.Readership;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.SystemView.Traits;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.SqlType;
@@ -12,25 +14,35 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
 /// Name, oid and columns of a system relation, as the files `*.relations` list them.
 ///
-/// @param table whether PostgreSQL stores it, rather than computing it as a view
 /// @param positions of the columns, by name; [#ABSENT] for one that only another version of PostgreSQL has
 public record Shape(
         String schema,
         String name,
         long oid,
-        boolean table,
+        Traits traits,
         List<SystemColumn> columns,
         Map<String, Integer> positions) {
     static final int ABSENT = -1;
 
-    public Shape(String schema, String name, long oid, boolean table, List<SystemColumn> columns) {
-        this(schema, name, oid, table, List.copyOf(columns), new HashMap<>());
+    /// For a view that every role may read.
+    public Shape(String schema, String name, long oid, List<SystemColumn> columns) {
+        this(schema, name, oid, Traits.PUBLIC_VIEW, columns);
+    }
+
+    private Shape(String schema, String name, long oid, Traits traits, List<SystemColumn> columns) {
+        this(schema, name, oid, traits, List.copyOf(columns), new HashMap<>());
         columns.forEach(column -> positions.put(column.name(), positions.size()));
+    }
+
+    /// Whether PostgreSQL stores the relation, and does not compute it as a view.
+    public boolean table() {
+        return traits.isTable();
     }
 
     /// Returns a view of this shape, whose rows are computed at each scan.
@@ -54,7 +66,7 @@ public record Shape(
             for (Shape shape : readFile(schema, schema + suffix + ".relations")) {
                 ofAllVersions.add(shape);
                 if (each.major() <= version.major()) {
-                    shapes.put(shape.name(), shape);
+                    shapes.merge(shape.name(), shape, Shape::withColumnsOf);
                 }
             }
         }
@@ -68,8 +80,13 @@ public record Shape(
         return List.copyOf(shapes.values());
     }
 
+    private Shape withColumnsOf(Shape later) {
+        return new Shape(schema, name, oid, traits, later.columns);
+    }
+
     /// A file has, for each relation, a line `table pg_am 2601` (or `view …`) and
     /// indented lines of `column type`, with `!` behind the type of a column that is never null.
+    /// The first line may end with the options `since=6` and `readers=superusers`; see [Traits].
     private static List<Shape> readFile(String schema, String file) {
         List<Shape> shapes = new ArrayList<>();
         String[] head = {};
@@ -91,15 +108,24 @@ public record Shape(
 
     private static void add(
             List<Shape> shapes, String schema, String[] head, List<SystemColumn> columns) {
-        if (head.length == 3) {
+        if (head.length >= 3) {
             shapes.add(
-                    new Shape(
-                            schema,
-                            head[1],
-                            Long.parseLong(head[2]),
-                            head[0].equals("table"),
-                            columns));
+                    new Shape(schema, head[1], Long.parseLong(head[2]), traitsOf(head), columns));
         }
+    }
+
+    private static Traits traitsOf(String[] head) {
+        int since = 0;
+        Readership readers = Readership.PUBLIC;
+        for (int i = 3; i < head.length; i++) {
+            String[] option = head[i].split("=", 2);
+            switch (option[0]) {
+                case "since" -> since = Integer.parseInt(option[1]);
+                case "readers" -> readers = Readership.valueOf(option[1].toUpperCase(Locale.ROOT));
+                default -> throw Check.unreachable("an unknown option: " + head[i]);
+            }
+        }
+        return new Traits(head[0].equals("table"), since, readers);
     }
 
     private static SystemColumn column(String text) {

@@ -58,7 +58,7 @@ record AppDatabase(String name, List<Integer> ports) {
     }
 
     /// A program that finds the database in libpq's environment variables, and a second node in `OTHER_PORT`.
-    private ProcessBuilder program(Path directory, String... command) {
+    ProcessBuilder program(Path directory, String... command) {
         ProcessBuilder program = new ProcessBuilder(command).directory(directory.toFile());
         program.environment()
                 .putAll(

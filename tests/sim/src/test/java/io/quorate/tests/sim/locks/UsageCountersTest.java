@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,44 @@ class UsageCountersTest {
                 .containsIgnoringCase("tasks");
         c.run("BEGIN; TRUNCATE t; COPY t FROM STDIN < 1,0,0 2,0,0; COMMIT");
         assertThat(a.ask(TABLE)).isEqualTo("2|0|2|0|0");
+    }
+
+    @Test
+    void analysesCountOnEveryNodeAndSurviveRestarts() {
+        String analyses =
+                "SELECT analyze_count, autoanalyze_count, last_analyze IS NULL, last_autoanalyze IS NULL, n_mod_since_analyze FROM pg_stat_user_tables";
+        String last = "SELECT last_analyze FROM pg_stat_user_tables";
+        b.run("ANALYZE t");
+        String first = a.ask(last);
+        database.world.runFor(Duration.ofSeconds(1));
+        c.run("ANALYZE t; UPDATE t SET n = 1 WHERE id < 3");
+        b.run("DELETE FROM t WHERE id = 9");
+        String second = a.ask(last);
+        assertThat(second).isGreaterThan(first);
+        for (Session session : List.of(a, b, c)) {
+            assertThat(session.ask(analyses)).isEqualTo("2|0|f|t|3");
+            assertThat(session.ask(last)).isEqualTo(second);
+        }
+
+        b.run("INSERT INTO t SELECT generate_series(10, 609)");
+        database.world.runFor(Duration.ofMinutes(2));
+        assertThat(c.ask(analyses)).isEqualTo("2|1|f|f|0");
+
+        Cluster.NODES.forEach(database.cluster::losePowerAndRestart);
+        database.awaitOpen();
+        Session later = database.connect(remote.getFirst());
+        assertThat(later.ask(last)).isEqualTo(second);
+        assertThat(later.ask(analyses)).isEqualTo("2|1|f|f|0");
+    }
+
+    @Test
+    void anotherNodeSeesARunningAnalysis() {
+        String progress = "SELECT DISTINCT datname, relid::regclass FROM pg_stat_progress_analyze";
+        b.send(String.join("; ", Collections.nCopies(20, "ANALYZE t")));
+        assertThat(Stream.generate(() -> c.ask(progress)).limit(200).filter(row -> !row.isEmpty()).findFirst())
+                .contains("quorate|t");
+        assertThat(b.answer()).isEmpty();
+        assertThat(c.ask(progress)).isEmpty();
     }
 
     @Test

@@ -151,12 +151,18 @@ final class ClusterDefaultsTest {
                         "ALTER SYSTEM SET log_statement = mod",
                         "ALTER SYSTEM SET hba_rules = 'host all all all md5'",
                         "ALTER SYSTEM SET login_throttle = off",
+                        "GRANT SELECT ON pg_stat_database TO pg_monitor",
+                        "CREATE VIEW v AS TABLE pg_statio_user_indexes",
                         "CREATE VIEW v AS TABLE pg_hba_file_rules",
                         "CREATE VIEW v AS TABLE pg_file_settings")) {
             assertThat(admin.query(statement)).as(statement).isEqualTo("ERROR 0A000");
             assertThat(admin.lastError()).hasMessageContaining("needs cluster version 6");
         }
         admin.run("ALTER SYSTEM SET log_statement = none; ALTER SYSTEM RESET lock_timeout");
+        admin.run("GRANT SELECT ON ALL TABLES IN SCHEMA pg_catalog TO pg_monitor");
+        admin.run("CREATE TABLE analyzed (); ANALYZE analyzed");
+        assertThat(admin.query("SELECT num_nonnulls(analyze_count, last_analyze) FROM pg_stat_user_tables"))
+                .isEqualTo("0");
     }
 
     @Test

@@ -1,0 +1,133 @@
+package io.quorate.sql;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sql.api.Session;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.compare.PostgresConnection;
+import io.quorate.sql.compare.PostgresServer;
+import io.quorate.sql.script.LoneNode;
+import io.quorate.sql.script.Statements;
+import io.quorate.testing.LongTier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// The system relations as a whole: they are PostgreSQL's, and they leave users' names and tools alone.
+final class WholeCatalogTest {
+    private static final Path MANUAL = Path.of("../../docs/reference/postgresql/compatibility.md");
+
+    /// Lists all columns. Domains count as their base types, and types that Quorate lacks as their substitutes.
+    private static final String COLUMNS =
+            """
+            SELECT concat_ws(' ', nspname, relname, relkind, attnum, attname, attnotnull,
+                CASE WHEN name IN ('_aclitem', 'anyarray', '_pg_statistic') THEN '_text'
+                     WHEN name IN ('pg_ndistinct', 'pg_dependencies', 'pg_mcv_list') THEN 'bytea' ELSE name END)
+            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid
+            JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_type b ON b.oid = t.typbasetype,
+            LATERAL (SELECT coalesce(b.typname, t.typname)::text) x (name)
+            WHERE relkind IN ('r', 'v') AND attnum > 0 AND relname <> 'pg_stat_statements'
+                AND (relname, attname) NOT IN (('pg_auth_members', 'inherit_option'), ('pg_auth_members', 'set_option'))
+            """;
+
+    /// Lists who may read each relation, but for the two that hide their secrets themselves.
+    private static final String READERS =
+            """
+            SELECT concat_ws(' ', relname, has_table_privilege('public', oid, 'SELECT'),
+                has_table_privilege('pg_monitor', oid, 'SELECT'), has_table_privilege('pg_read_all_data', oid, 'SELECT'))
+            FROM pg_class
+            WHERE relkind IN ('r', 'v') AND relname NOT IN ('pg_stat_statements', 'pg_file_settings', 'pg_subscription')
+            """;
+
+    private final QuorateSql engine = new LoneNode().engine();
+    private final Session session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
+
+    @AfterEach
+    void close() {
+        session.close();
+    }
+
+    @Test
+    void theRelationsAreThoseOfPostgres15() throws Exception {
+        compareWith(15);
+    }
+
+    @Test
+    @LongTier
+    void theRelationsAreThoseOfPostgres18() throws Exception {
+        Statements.run(session, "ALTER DATABASE quorate POSTGRES_VERSION 18");
+        compareWith(18);
+    }
+
+    private void compareWith(int major) throws IOException, InterruptedException {
+        try (PostgresServer server = PostgresServer.start(major);
+                PostgresConnection postgres = server.connect()) {
+            for (String query : List.of(COLUMNS, READERS)) {
+                assertThat(Statements.answer(session, query).stream().sorted().toList())
+                        .hasSizeGreaterThan(200)
+                        .isEqualTo(postgres.transcribe(query).stream().sorted().toList());
+            }
+        }
+        for (String name : rows("SELECT oid::regclass FROM pg_class")) {
+            assertThat(Statements.answer(session, "SELECT count(*) FROM " + name)).startsWith("count");
+        }
+    }
+
+    @Test
+    void theManualListsExactlyTheRelationsWithoutRows() throws IOException {
+        String table =
+                Files.readString(MANUAL).split("These relations never have rows:\n\n", 2)[1].split("\n\n", 2)[0];
+        // `pg_stats` is named as the place where something is shown.
+        List<String> patterns =
+                Pattern.compile("`([a-z_*]+)`")
+                        .matcher(table)
+                        .results()
+                        .map(each -> each.group(1).replace("*", ".*"))
+                        .filter(each -> !each.equals("pg_stats"))
+                        .toList();
+        Statements.run(session, "ALTER DATABASE quorate POSTGRES_VERSION 18");
+        Catalog catalog = requireNonNull(engine.currentCatalog());
+        long database = catalog.requireDatabase(QuorateSql.DATABASE).oid();
+        for (SystemView view : catalog.schema(database).systemViews()) {
+            assertThat(patterns.stream().anyMatch(view.name()::matches))
+                    .as("whether the manual lists %s", view.name())
+                    .isEqualTo(view.rows().equals(SystemView.NO_ROWS) && view.storedRows() == null);
+        }
+    }
+
+    @Test
+    void aGrantOnARelationOf18HoldsItsRoleInADatabaseOf15() {
+        Statements.run(session, "ALTER DATABASE quorate POSTGRES_VERSION 18");
+        Statements.run(session, "CREATE ROLE watcher; GRANT SELECT ON pg_aios TO watcher");
+        Statements.run(session, "ALTER DATABASE quorate POSTGRES_VERSION 15");
+        assertThat(Statements.answer(session, "DROP ROLE watcher").getFirst()).startsWith("ERROR 2BP01");
+        assertThat(rows("SELECT count(*) FROM information_schema.column_privileges")).containsExactly("0");
+        Statements.run(session, "DROP OWNED BY watcher; DROP ROLE watcher");
+    }
+
+    @Test
+    void aCopyOfADatabaseKeepsItsGrants() {
+        Statements.run(session, "REVOKE SELECT ON pg_stat_activity FROM PUBLIC");
+        Statements.run(session, "CREATE DATABASE copied TEMPLATE quorate");
+        Statements.run(session, "CREATE DATABASE fresh");
+        String query = "SELECT has_table_privilege('public', 'pg_stat_activity', 'SELECT')";
+        Map.of("copied", "f", "fresh", "t")
+                .forEach((database, expected) -> {
+                    try (Session other = engine.open(QuorateSql.SUPERUSER, database, Map.of())) {
+                        assertThat(Statements.answer(other, query)).endsWith(expected);
+                    }
+                });
+    }
+
+    private List<String> rows(String query) {
+        List<String> answer = Statements.answer(session, query);
+        return answer.subList(1, answer.size());
+    }
+}
