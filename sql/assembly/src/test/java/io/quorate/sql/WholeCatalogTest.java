@@ -47,7 +47,8 @@ final class WholeCatalogTest {
             """;
 
     private final QuorateSql engine = new LoneNode().engine();
-    private final Session session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
+    private final Session session =
+            engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
 
     @AfterEach
     void close() {
@@ -76,14 +77,17 @@ final class WholeCatalogTest {
             }
         }
         for (String name : rows("SELECT oid::regclass FROM pg_class")) {
-            assertThat(Statements.answer(session, "SELECT count(*) FROM " + name)).startsWith("count");
+            assertThat(Statements.answer(session, "SELECT count(*) FROM " + name))
+                    .startsWith("count");
         }
     }
 
     @Test
     void theManualListsExactlyTheRelationsWithoutRows() throws IOException {
         String table =
-                Files.readString(MANUAL).split("These relations never have rows:\n\n", 2)[1].split("\n\n", 2)[0];
+                Files.readString(MANUAL)
+                        .split("These relations never have rows:\n\n", 2)[1]
+                        .split("\n\n", 2)[0];
         // `pg_stats` is named as the place where something is shown.
         List<String> patterns =
                 Pattern.compile("`([a-z_*]+)`")
@@ -107,8 +111,10 @@ final class WholeCatalogTest {
         Statements.run(session, "ALTER DATABASE quorate POSTGRES_VERSION 18");
         Statements.run(session, "CREATE ROLE watcher; GRANT SELECT ON pg_aios TO watcher");
         Statements.run(session, "ALTER DATABASE quorate POSTGRES_VERSION 15");
-        assertThat(Statements.answer(session, "DROP ROLE watcher").getFirst()).startsWith("ERROR 2BP01");
-        assertThat(rows("SELECT count(*) FROM information_schema.column_privileges")).containsExactly("0");
+        assertThat(Statements.answer(session, "DROP ROLE watcher").getFirst())
+                .startsWith("ERROR 2BP01");
+        assertThat(rows("SELECT count(*) FROM information_schema.column_privileges"))
+                .containsExactly("0");
         Statements.run(session, "DROP OWNED BY watcher; DROP ROLE watcher");
     }
 

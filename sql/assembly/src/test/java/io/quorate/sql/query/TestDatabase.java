@@ -173,8 +173,8 @@ final class TestDatabase {
                                         .map(each -> new SequencePosition(each.first(), false))
                                         .toList(),
                         _ -> new UsageTotals(new UsageTally()),
-() -> new UsageTotals(new UsageTally()),
-() -> "",
+                        () -> new UsageTotals(new UsageTally()),
+                        () -> "",
                         0,
                         List::of,
                         () -> SessionFormat.DEFAULT,

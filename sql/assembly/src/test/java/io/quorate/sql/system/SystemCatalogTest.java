@@ -98,6 +98,14 @@ class SystemCatalogTest {
         assertThat(oids).doesNotHaveDuplicates();
     }
 
+    /// The grants on any other oid would be deleted for lack of an object.
+    @Test
+    void theRelationsThatTakeGrantsHaveReservedOids() {
+        assertThat(schema.systemViews())
+                .filteredOn(SystemView::takesGrants)
+                .allMatch(view -> SystemView.isReserved(view.oid()));
+    }
+
     private String answer(String[] command) {
         String[] words = command[0].split(" ");
         return switch (words[0]) {
@@ -211,8 +219,8 @@ class SystemCatalogTest {
                                         .map(each -> new SequencePosition(each.first(), false))
                                         .toList(),
                         _ -> new UsageTotals(new UsageTally()),
-() -> new UsageTotals(new UsageTally()),
-() -> "",
+                        () -> new UsageTotals(new UsageTally()),
+                        () -> "",
                         0,
                         () -> SEARCH_PATH,
                         () -> SessionFormat.DEFAULT,

@@ -141,7 +141,7 @@ public final class Acls {
 
     /// Of the objects that a cluster begins with.
     private static @Nullable List<Grant> initial(Schema schema, long object) {
-        SystemView view = object < SystemView.OIDS_END ? schema.systemView(object) : null;
+        SystemView view = schema.systemView(object);
         if (view != null) {
             return initial(view);
         }

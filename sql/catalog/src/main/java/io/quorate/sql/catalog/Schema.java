@@ -361,7 +361,8 @@ public final class Schema {
         }
         for (String candidate : searchPath) {
             Relation found = findIn(candidate, name);
-            if (found != null && !(found instanceof SystemView view && isHidden(view, searchPath))) {
+            if (found != null
+                    && !(found instanceof SystemView view && isHidden(view, searchPath))) {
                 return found;
             }
         }
@@ -859,7 +860,8 @@ public final class Schema {
     /// The system relations whose privileges are stored. They include those that the database had
     /// under a newer version of PostgreSQL.
     public List<SystemView> systemViewsWithRights() {
-        return objects().rights().keysFrom(0L, oid -> oid < SystemView.OIDS_END).stream()
+        return objects().rights().keysFrom(0L, oid -> oid <= SystemView.STATEMENTS_OID).stream()
+                .filter(SystemView::isReserved)
                 .flatMap(oid ->
                         Stream.of(PostgresVersion.values())
                                 .flatMap(each -> Stream.ofNullable(systemViews.in(each).find(oid)))

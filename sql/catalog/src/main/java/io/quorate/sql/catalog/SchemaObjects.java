@@ -261,7 +261,7 @@ public record SchemaObjects(
     private boolean hasObject(long oid) {
         return descriptor(oid) != null
                 // The first schema `public` and the system relations have no descriptors.
-                || oid < SystemView.OIDS_END
+                || SystemView.isReserved(oid)
                 || has(new CommentTarget(CommentTarget.RELATION, oid, 0));
     }
 

@@ -36,8 +36,11 @@ public record SystemView(
         List<Key> keys,
         Traits traits)
         implements Relation {
-    /// The oids of system relations are lower.
-    public static final long OIDS_END = 14_000;
+    /// The relations of PostgreSQL's own catalogs have lower oids. The functions of extensions follow.
+    private static final long STANDARD_OIDS_END = 13_600;
+
+    /// The oid of `pg_stat_statements`, the highest of a relation that takes grants.
+    public static final long STATEMENTS_OID = 13_910;
 
     /// The rows of a relation whose kind of object or statistic Quorate does not have.
     public static final Rows NO_ROWS = (_, _) -> {};
@@ -151,6 +154,11 @@ public record SystemView(
     /// Whether PostgreSQL has such a schema, and so privileges on the relation can be granted.
     public boolean takesGrants() {
         return schema.equals(Schema.PG_CATALOG) || schema.equals(InformationDomains.SCHEMA);
+    }
+
+    /// Whether an oid is reserved for the system relations that take grants, or for another object that always exists.
+    public static boolean isReserved(long oid) {
+        return oid < STANDARD_OIDS_END || oid == STATEMENTS_OID;
     }
 
     /// Its rows as record values, for a function that returns them.

@@ -46,7 +46,17 @@ final class TableSeries {
             case INSERTS -> List.of(count, 0L, 0L, 0L, count);
             case UPDATES -> List.of(count, 0L, 0L, 0L, 0L, count);
             case DELETES -> List.of(count, 0L, 0L, 0L, 0L, 0L, count);
-            case HOT_UPDATES, COMMITS, ROLLBACKS, DEADLOCKS, ANALYSES, AUTOMATIC_ANALYSES, ANALYSIS_MICROS, AUTOMATIC_ANALYSIS_MICROS, LAST_ANALYSIS, LAST_AUTOMATIC_ANALYSIS -> null;
+            case HOT_UPDATES,
+                    COMMITS,
+                    ROLLBACKS,
+                    DEADLOCKS,
+                    ANALYSES,
+                    AUTOMATIC_ANALYSES,
+                    ANALYSIS_MICROS,
+                    AUTOMATIC_ANALYSIS_MICROS,
+                    LAST_ANALYSIS,
+                    LAST_AUTOMATIC_ANALYSIS ->
+                    null;
         };
     }
 

@@ -24,15 +24,19 @@ public record AnalyzeProgress(JobRegistry jobs) {
         Catalog catalog = context.schema().catalog();
         for (JobStatus job : jobs.list()) {
             DatabaseDescriptor database = catalog.database(job.spec().database());
-            if (job.spec().kind() != JobSpec.Kind.ANALYZE || job.endMillis() != null || database == null) {
+            if (job.spec().kind() != JobSpec.Kind.ANALYZE
+                    || job.endMillis() != null
+                    || database == null) {
                 continue;
             }
-            RowSet.Row row = rows.row().set("datid", database.oid()).set("datname", database.name());
+            RowSet.Row row =
+                    rows.row().set("datid", database.oid()).set("datname", database.name());
             if (reader.mayObserve(JobsView.ownerOf(job, reader.schema()))) {
                 boolean isComputing = StatisticsKeeper.COMPUTING.equals(job.progress().phase());
                 row.set("phase", isComputing ? "computing statistics" : "acquiring sample rows");
                 catalog.schema(database.oid()).tables().stream()
-                        .filter(table -> StatisticsKeeper.jobNameOf(table).equals(job.spec().description()))
+                        .filter(table ->
+                                StatisticsKeeper.jobNameOf(table).equals(job.spec().description()))
                         .findFirst()
                         .ifPresent(table -> row.set("relid", table.oid()));
             }

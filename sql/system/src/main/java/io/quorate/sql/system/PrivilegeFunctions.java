@@ -149,12 +149,13 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
                 (right, withOption) ->
                         !(isReadOnly && WRITES.contains(right))
                                 && columns.stream()
-                                .anyMatch(each ->
-                                        withOption
-                                                ? who.mayGrant(right, object, each)
-                                                : right == Right.MAINTAIN
-                                                        ? who.mayMaintain(object)
-                                                        : who.hasOnColumn(right, object, each)));
+                                        .anyMatch(each ->
+                                                withOption
+                                                        ? who.mayGrant(right, object, each)
+                                                        : right == Right.MAINTAIN
+                                                                ? who.mayMaintain(object)
+                                                                : who.hasOnColumn(
+                                                                        right, object, each)));
     }
 
     private @Nullable Relation relation(long oid) {

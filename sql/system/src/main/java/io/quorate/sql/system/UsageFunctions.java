@@ -40,12 +40,15 @@ public record UsageFunctions(SystemContext context) {
             case "tuples_deleted" -> count(Kind.DELETES.of(oid));
             case "analyze_count" -> ofTables().ofAnalyses(Kind.ANALYSES.of(oid));
             case "autoanalyze_count" -> ofTables().ofAnalyses(Kind.AUTOMATIC_ANALYSES.of(oid));
-            case "last_analyze_time" -> UsageFamily.analysisMicros(ofTables(), Kind.LAST_ANALYSIS.of(oid));
+            case "last_analyze_time" ->
+                    UsageFamily.analysisMicros(ofTables(), Kind.LAST_ANALYSIS.of(oid));
             case "last_autoanalyze_time" ->
                     UsageFamily.analysisMicros(ofTables(), Kind.LAST_AUTOMATIC_ANALYSIS.of(oid));
             case "mod_since_analyze" -> {
                 TableDescriptor table = schema.table(oid);
-                yield table == null ? Long.valueOf(0) : UsageFamily.unanalyzedRows(ofTables(), table);
+                yield table == null
+                        ? Long.valueOf(0)
+                        : UsageFamily.unanalyzedRows(ofTables(), table);
             }
             case "db_xact_commit" -> count(Kind.COMMITS.of(oid));
             case "db_xact_rollback" -> count(Kind.ROLLBACKS.of(oid));

@@ -96,9 +96,7 @@ final class PostgresVersionTest {
                         "SELECT 1::bytea",
                         "42846",
                         "SELECT system_user",
-                        "42703",
-                        "TABLE pg_catalog.pg_aios",
-                        "42P01");
+                        "42703");
         errors.forEach(this::assertFails);
         run(TO_18);
         errors.keySet().forEach(sql -> assertFails(sql, "0A000"));

@@ -33,7 +33,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.dialect.MissingFeatures;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.PolicyDescriptor.Command;
 import io.quorate.sql.catalog.part.RelationColumn;
@@ -441,10 +440,6 @@ public final class FromBinder {
             if (sequence != null) {
                 return sequence.asRelation();
             }
-            MissingFeatures.RELATION.refuse(
-                    String.join(".", name.parts()),
-                    binding.context().schema().postgresVersion(),
-                    name.position());
             throw Errors.error(
                     ErrorCode.UNDEFINED_TABLE,
                     "relation \"" + String.join(".", name.parts()) + "\" does not exist",

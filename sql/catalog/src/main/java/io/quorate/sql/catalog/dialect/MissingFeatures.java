@@ -34,7 +34,6 @@ public enum MissingFeatures {
     CAST(
             "a cast from",
             "bytea\\sto\\s(smallint|integer|bigint) | (smallint|integer|bigint)\\sto\\sbytea"),
-    RELATION("relation", "pg_(aios|shmem_allocations_numa|wait_events)"),
     /// A function without parentheses, which is parsed as a column.
     VALUE_FUNCTION("function", "system_user");
 

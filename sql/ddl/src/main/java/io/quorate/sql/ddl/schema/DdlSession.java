@@ -62,7 +62,9 @@ public interface DdlSession {
 
     /// As [#shown(Relation)], for what is none.
     default String shown(String schema, String name) {
-        return searchPath().contains(schema) ? name : schema + "." + name;
+        return searchPath().contains(schema) || schema.equals(Schema.PG_CATALOG)
+                ? name
+                : schema + "." + name;
     }
 
     /// A relation as messages call it: `view v`.

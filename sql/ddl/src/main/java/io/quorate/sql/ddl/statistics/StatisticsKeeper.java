@@ -158,11 +158,7 @@ public final class StatisticsKeeper implements JobSource {
     private TableStatistics runJob(
             TableDescriptor table, Schema schema, InternalTransaction reader, long role) {
         return jobs.run(
-                new JobSpec(
-                        JobSpec.Kind.ANALYZE,
-                        jobNameOf(table),
-                        schema.databaseOid(),
-                        role),
+                new JobSpec(JobSpec.Kind.ANALYZE, jobNameOf(table), schema.databaseOid(), role),
                 job ->
                         TableAnalysis.of(
                                 env,
@@ -280,7 +276,9 @@ public final class StatisticsKeeper implements JobSource {
         }
         try {
             Runnable run =
-                    () -> schemas.inBackground(publisher -> analyze(table, Set.of(), null, publisher, 0));
+                    () ->
+                            schemas.inBackground(
+                                    publisher -> analyze(table, Set.of(), null, publisher, 0));
             counted(table.oid(), true, run).forEach(usage::add);
         } catch (QuorateException e) {
             log.info("table is analyzed later table={} why={}", table.name(), e.message());

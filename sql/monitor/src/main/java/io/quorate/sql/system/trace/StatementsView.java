@@ -29,7 +29,11 @@ public final class StatementsView {
     private StatementsView() {}
 
     public static SystemView of(StatementMonitor monitor, PostgresVersion version) {
-        return new Shape(Schema.PG_CATALOG, "pg_stat_statements", 13_910, columns(version))
+        return new Shape(
+                        Schema.PG_CATALOG,
+                        "pg_stat_statements",
+                        SystemView.STATEMENTS_OID,
+                        columns(version))
                 .streamed((context, rows) -> fill(monitor, context, rows));
     }
 

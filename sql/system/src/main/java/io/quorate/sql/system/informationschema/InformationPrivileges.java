@@ -45,10 +45,16 @@ public final class InformationPrivileges {
                 (context, rows) -> memberships(context, rows, true));
         register(contents, "table_privileges", "role_table_grants", InformationPrivileges::tables);
         register(
-                contents, "column_privileges", "role_column_grants", InformationPrivileges::columns);
+                contents,
+                "column_privileges",
+                "role_column_grants",
+                InformationPrivileges::columns);
         register(contents, "usage_privileges", "role_usage_grants", InformationPrivileges::usage);
         register(
-                contents, "udt_privileges", "role_udt_grants", InformationPrivileges::compositeTypes);
+                contents,
+                "udt_privileges",
+                "role_udt_grants",
+                InformationPrivileges::compositeTypes);
     }
 
     /// @param grants the view that leaves out what the reader has only through PUBLIC

@@ -82,7 +82,8 @@ public final class InformationRoutines {
             int number = 0;
             for (RoutineDescriptor.Parameter parameter : routine.parameters()) {
                 RoutineDescriptor.Mode mode = parameter.mode();
-                InformationTypes.setType(specific(rows, routine), "udt", parameter.typeOid(), schema)
+                InformationTypes.setType(
+                                specific(rows, routine), "udt", parameter.typeOid(), schema)
                         .visibleTo(Readers.of(Securable.of(routine)))
                         .set("ordinal_position", ++number)
                         .set("dtd_identifier", Integer.toString(number))

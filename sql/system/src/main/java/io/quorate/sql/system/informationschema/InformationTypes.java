@@ -55,7 +55,8 @@ public final class InformationTypes {
     public static void register(Contents contents) {
         contents.ofSchema(INFORMATION_SCHEMA, "user_defined_types", InformationTypes::composites);
         contents.ofSchema(INFORMATION_SCHEMA, "domain_udt_usage", InformationTypes::domainBases);
-        contents.ofDefinitions(INFORMATION_SCHEMA, "column_udt_usage", InformationTypes::columnTypes);
+        contents.ofDefinitions(
+                INFORMATION_SCHEMA, "column_udt_usage", InformationTypes::columnTypes);
         contents.ofDefinitions(INFORMATION_SCHEMA, "element_types", InformationTypes::elements);
         contents.ofDefinitions(
                 INFORMATION_SCHEMA,
@@ -66,7 +67,9 @@ public final class InformationTypes {
                                 definitions,
                                 each ->
                                         rowOf(each, rows)
-                                                .set("dtd_identifier", String.valueOf(each.number()))));
+                                                .set(
+                                                        "dtd_identifier",
+                                                        String.valueOf(each.number()))));
     }
 
     private static void composites(Schema schema, RowSet rows) {
@@ -125,7 +128,9 @@ public final class InformationTypes {
                     if (element != null) {
                         RowSet.Row row =
                                 setType(rowOf(each, rows), "udt", element, schema)
-                                        .set("collection_type_identifier", String.valueOf(each.number()))
+                                        .set(
+                                                "collection_type_identifier",
+                                                String.valueOf(each.number()))
                                         .set("dtd_identifier", "a" + each.number());
                         CollationFamily.setName(row, each.collation(), schema);
                     }
@@ -210,7 +215,8 @@ public final class InformationTypes {
         for (TableDescriptor table : ListedTable.tables(schema)) {
             if (table.query() == null) {
                 for (ColumnDescriptor column : table.visibleColumns()) {
-                    action.accept(table, column.id(), column, declared(column.domain(), column.type()));
+                    action.accept(
+                            table, column.id(), column, declared(column.domain(), column.type()));
                 }
             }
         }

@@ -31,11 +31,14 @@ public final class InformationUsage {
     public static void register(Contents contents) {
         contents.ofSchema(INFORMATION_SCHEMA, "routine_table_usage", InformationUsage::tables);
         contents.ofSchema(INFORMATION_SCHEMA, "routine_column_usage", InformationUsage::columns);
-        contents.ofSchema(INFORMATION_SCHEMA, "routine_sequence_usage", InformationUsage::sequences);
+        contents.ofSchema(
+                INFORMATION_SCHEMA, "routine_sequence_usage", InformationUsage::sequences);
         contents.ofSchema(INFORMATION_SCHEMA, "routine_routine_usage", InformationUsage::calls);
         contents.ofSchema(INFORMATION_SCHEMA, "view_routine_usage", InformationUsage::callsOfViews);
         contents.ofSchema(
-                INFORMATION_SCHEMA, "check_constraint_routine_usage", InformationUsage::callsOfChecks);
+                INFORMATION_SCHEMA,
+                "check_constraint_routine_usage",
+                InformationUsage::callsOfChecks);
     }
 
     private static void tables(Schema schema, RowSet rows) {
@@ -57,7 +60,9 @@ public final class InformationUsage {
                         tableOrView(used.objectOid(), schema)
                                 .forEach(table ->
                                         tableUsage(rows, routine, table)
-                                                .set("column_name", Acls.columns(table).get(used.subId())));
+                                                .set(
+                                                        "column_name",
+                                                        Acls.columns(table).get(used.subId())));
                     }
                 });
     }
@@ -110,8 +115,10 @@ public final class InformationUsage {
         DependencyGraph graph = new DependencyGraph(schema);
         BiConsumer<String, CheckDescriptor> add =
                 (namespace, check) -> {
-                    CommentTarget address = new CommentTarget(CommentTarget.CONSTRAINT, check.oid(), 0);
-                    for (RoutineDescriptor called : routinesIn(graph.from(address).stream(), schema)) {
+                    CommentTarget address =
+                            new CommentTarget(CommentTarget.CONSTRAINT, check.oid(), 0);
+                    for (RoutineDescriptor called :
+                            routinesIn(graph.from(address).stream(), schema)) {
                         call(rows, called)
                                 .setDatabase("constraint_catalog")
                                 .set("constraint_schema", namespace)
@@ -137,7 +144,8 @@ public final class InformationUsage {
     }
 
     /// Returns the relations, sequences and columns that a routine depends on.
-    private static Stream<CommentTarget> relationsUsedBy(CatalogObject routine, DependencyGraph graph) {
+    private static Stream<CommentTarget> relationsUsedBy(
+            CatalogObject routine, DependencyGraph graph) {
         return graph.of(routine).stream()
                 .map(Dependency::to)
                 .filter(used -> used.classOid() == CommentTarget.RELATION)

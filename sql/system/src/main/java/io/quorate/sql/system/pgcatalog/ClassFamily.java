@@ -54,7 +54,8 @@ public final class ClassFamily {
         this.definitionsIn = definitionsIn;
 
         this.systemRelations = List.copyOf(systemRelations);
-        withInternalViews = Stream.concat(systemRelations.stream(), internalViews.stream()).toList();
+        withInternalViews =
+                Stream.concat(systemRelations.stream(), internalViews.stream()).toList();
         this.types = types;
         hasNullTargets = version.has(Difference.NULL_STATISTICS_TARGET);
     }

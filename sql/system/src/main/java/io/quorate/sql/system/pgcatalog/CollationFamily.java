@@ -23,7 +23,8 @@ public final class CollationFamily {
                 "collation_character_set_applicability",
                 (schema, rows) ->
                         Collations.all(schema)
-                                .forEach(each -> name(rows.row(), each).set("character_set_name", "UTF8")));
+                                .forEach(each ->
+                                        name(rows.row(), each).set("character_set_name", "UTF8")));
     }
 
     private static void collations(Schema schema, RowSet rows) {

@@ -121,15 +121,21 @@ public final class TriggerFamily {
                     rows.row()
                             .visibleTo(reader ->
                                     reader.owns(object)
-                                            || Stream.of(Right.INSERT, Right.UPDATE, Right.REFERENCES)
-                                                    .anyMatch(right -> reader.hasOnColumn(right, object, id)))
+                                            || Stream.of(
+                                                            Right.INSERT,
+                                                            Right.UPDATE,
+                                                            Right.REFERENCES)
+                                                    .anyMatch(right ->
+                                                            reader.hasOnColumn(right, object, id)))
                             .setDatabase("trigger_catalog")
                             .set("trigger_schema", table.schema())
                             .set("trigger_name", trigger.name())
                             .setDatabase("event_object_catalog")
                             .set("event_object_schema", table.schema())
                             .set("event_object_table", table.name())
-                            .set("event_object_column", table.columns().get(table.positionOf(id)).name());
+                            .set(
+                                    "event_object_column",
+                                    table.columns().get(table.positionOf(id)).name());
                 }
             }
         }

@@ -53,7 +53,9 @@ public final class UsageFamily {
     }
 
     private static @Nullable Long timestampOf(@Nullable Long millis) {
-        return millis == null || millis == 0 ? null : Long.valueOf(DateTimes.fromWallMillis(millis));
+        return millis == null || millis == 0
+                ? null
+                : Long.valueOf(DateTimes.fromWallMillis(millis));
     }
 
     /// The system relations are computed, so the `sys` views are empty and `all` equals `user`.
@@ -63,7 +65,9 @@ public final class UsageFamily {
             contents.ofSession(PG_CATALOG, "pg_stat_" + which + "_tables", UsageFamily::tables);
             contents.ofSession(PG_CATALOG, "pg_stat_" + which + "_indexes", UsageFamily::indexes);
             contents.ofSession(
-                    PG_CATALOG, "pg_stat_xact_" + which + "_tables", UsageFamily::tablesInTransaction);
+                    PG_CATALOG,
+                    "pg_stat_xact_" + which + "_tables",
+                    UsageFamily::tablesInTransaction);
             contents.ofSchema(
                     PG_CATALOG,
                     "pg_statio_" + which + "_tables",
@@ -71,8 +75,10 @@ public final class UsageFamily {
             contents.ofSchema(
                     PG_CATALOG,
                     "pg_statio_" + which + "_indexes",
-                    (schema, rows) -> forEachIndex(schema, (table, index) -> rowOf(table, index, rows)));
-            contents.ofSchema(PG_CATALOG, "pg_statio_" + which + "_sequences", UsageFamily::sequences);
+                    (schema, rows) ->
+                            forEachIndex(schema, (table, index) -> rowOf(table, index, rows)));
+            contents.ofSchema(
+                    PG_CATALOG, "pg_statio_" + which + "_sequences", UsageFamily::sequences);
         }
     }
 
@@ -105,11 +111,15 @@ public final class UsageFamily {
                     .set("n_dead_tup", DEAD_ROWS)
                     .set("n_mod_since_analyze", unanalyzedRows(usage, table))
                     .set("last_analyze", analysisMicros(usage, Kind.LAST_ANALYSIS.of(oid)))
-                    .set("last_autoanalyze", analysisMicros(usage, Kind.LAST_AUTOMATIC_ANALYSIS.of(oid)))
+                    .set(
+                            "last_autoanalyze",
+                            analysisMicros(usage, Kind.LAST_AUTOMATIC_ANALYSIS.of(oid)))
                     .set("analyze_count", usage.ofAnalyses(Kind.ANALYSES.of(oid)))
                     .set("autoanalyze_count", usage.ofAnalyses(Kind.AUTOMATIC_ANALYSES.of(oid)))
                     .set("total_analyze_time", millisOf(usage, Kind.ANALYSIS_MICROS.of(oid)))
-                    .set("total_autoanalyze_time", millisOf(usage, Kind.AUTOMATIC_ANALYSIS_MICROS.of(oid)));
+                    .set(
+                            "total_autoanalyze_time",
+                            millisOf(usage, Kind.AUTOMATIC_ANALYSIS_MICROS.of(oid)));
         }
     }
 
@@ -123,7 +133,8 @@ public final class UsageFamily {
         context.schema().tables().forEach(table -> scansAndChanges(table, usage, rows));
     }
 
-    private static RowSet.Row scansAndChanges(TableDescriptor table, UsageTotals usage, RowSet rows) {
+    private static RowSet.Row scansAndChanges(
+            TableDescriptor table, UsageTotals usage, RowSet rows) {
         long oid = table.oid();
         List<UsageCounter> indexes =
                 ClassFamily.visibleIndexes(table).stream()
@@ -144,11 +155,14 @@ public final class UsageFamily {
                 context.schema(),
                 (table, index) ->
                         rowOf(table, index, rows)
-                                .set("idx_scan", usage.get(UsageCounter.ofIndex(table.oid(), index.oid()))));
+                                .set(
+                                        "idx_scan",
+                                        usage.get(UsageCounter.ofIndex(table.oid(), index.oid()))));
     }
 
     /// Leaves out the indexes of partitioned tables, which would look unused: their partitions' are scanned.
-    private static void forEachIndex(Schema schema, BiConsumer<TableDescriptor, IndexDescriptor> action) {
+    private static void forEachIndex(
+            Schema schema, BiConsumer<TableDescriptor, IndexDescriptor> action) {
         for (TableDescriptor table : schema.tables()) {
             if (!table.isPartitioned()) {
                 ClassFamily.visibleIndexes(table).forEach(index -> action.accept(table, index));

@@ -69,7 +69,9 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
         contents.ofSession(Schema.PG_CATALOG, "pg_subscription_rel", this::listTables);
         contents.ofSession(Schema.PG_CATALOG, "pg_stat_subscription", this::listWorkers);
         contents.ofSession(
-                Schema.PG_CATALOG, "pg_stat_subscription_stats", SubscriptionViews::listErrorCounts);
+                Schema.PG_CATALOG,
+                "pg_stat_subscription_stats",
+                SubscriptionViews::listErrorCounts);
     }
 
     public SystemView status() {

@@ -45,7 +45,7 @@ class MonitorsTest {
             dbstats --dbname=checked => commits:[1-9].*idxscan:[1-9].*dbname:checked
             disabled_triggers => WARNING|CRITICAL
             index_size --warning=1GB => OK.*largest index
-            indexes_size --warning=1GB => OK.*largest table
+            indexes_size --warning=1GB => OK.*largest indexes is .public.item
             last_analyze => OK.*TABLE: public.item
             last_autoanalyze => UNKNOWN.*No matching tables have ever been analyzed
             locks => OK.*total=\\d
@@ -63,12 +63,12 @@ class MonitorsTest {
             txn_time --warning=1h => OK.*longest txn
             txn_wraparound => OK
             version --warning=15 => OK
-            archive_ready --warning=10 => pg_ls_dir.*does not exist
+            archive_ready --warning=10 => OK.*files found: 0
             hitratio => UNKNOWN
             last_autovacuum => UNKNOWN.*No matching tables have ever been vacuumed
             last_vacuum => UNKNOWN.*No matching tables have ever been vacuumed
             listener --warning=channel => pg_listener.*does not exist
-            wal_files => pg_ls_dir.*does not exist
+            wal_files => OK.*files found: 0
             """;
 
     private final QuorateCluster cluster;
@@ -83,42 +83,48 @@ class MonitorsTest {
     void checkPostgres() throws Exception {
         List<String> command =
                 List.of(
+                        "env",
+                        "PGBINDIR=" + Prerequisite.POSTGRES15.require(),
                         Prerequisite.CHECK_POSTGRES.require().toString(),
                         "--no-check_postgresrc",
-                        "--timeout=300",
-                        "--PGBINDIR=" + Prerequisite.POSTGRES15.require());
+                        "--timeout=300");
         AppDatabase database = monitored("checked");
-        AppDatabase twin = monitored("twin");
         asSuperuser("ALTER ROLE checked SUPERUSER");
+        asSuperuser("CREATE DATABASE twin OWNER checked TEMPLATE checked");
         SoftAssertions all = new SoftAssertions();
         try (Connection idle = database.dataSource(1).getConnection()) {
             Rows.execute(idle, "BEGIN", "UPDATE item SET n = 2 WHERE id = 1");
             for (String line : CHECKS.lines().toList()) {
                 String[] parts = line.split(" => ");
-                all.assertThat(check(command, database, parts[0])).as(parts[0]).containsPattern(parts[1]);
+                all.assertThat(check(command, database, parts[0]))
+                        .as(parts[0])
+                        .containsPattern(parts[1]);
             }
         }
-        String comparison =
-                "same_schema --dbname=checked,twin --filter=noowner,noperm,nouser";
-        all.assertThat(check(command, database, comparison)).contains("SAME_SCHEMA OK");
-        try (Connection connection = twin.dataSource(0).getConnection()) {
-            Rows.execute(connection, "ALTER TABLE item ADD extra int");
+        try (Connection connection = database.dataSource(0).getConnection()) {
+            Rows.execute(connection, "CREATE TABLE extra ()");
         }
-        all.assertThat(check(command, database, comparison)).contains("CRITICAL", "item.extra");
+        all.assertThat(check(command, database, "same_schema --dbname=checked,twin"))
+                .contains("Items not matched: 1 ", "public.extra");
         all.assertThat(
                         check(
+                                command,
                                 database,
                                 "replicate_row --dbname=checked --dbport=%d,%d --warning=600 --repinfo=item,id,2,n,2,3"
-                                        .formatted(database.ports().get(0), database.ports().get(2))))
+                                        .formatted(
+                                                database.ports().get(0), database.ports().get(2))))
                 .contains("REPLICATE_ROW OK");
         all.assertAll();
     }
 
-    private String check(List<String> program, AppDatabase database, String arguments) throws IOException {
+    private String check(List<String> program, AppDatabase database, String arguments)
+            throws IOException {
         List<String> command = new ArrayList<>(program);
         command.addAll(List.of(("--action=" + arguments).split(" ")));
         Process process =
-                database.program(work, command.toArray(String[]::new)).redirectErrorStream(true).start();
+                database.program(work, command.toArray(String[]::new))
+                        .redirectErrorStream(true)
+                        .start();
         try (InputStream output = process.getInputStream()) {
             return new String(output.readAllBytes(), UTF_8);
         } finally {
@@ -132,7 +138,9 @@ class MonitorsTest {
         asSuperuser("GRANT pg_monitor TO exported");
         ProcessBuilder exporter =
                 database.program(
-                        work, Prerequisite.POSTGRES_EXPORTER.require().toString(), "--web.listen-address=127.0.0.1:0");
+                        work,
+                        Prerequisite.POSTGRES_EXPORTER.require().toString(),
+                        "--web.listen-address=127.0.0.1:0");
         exporter.environment()
                 .put(
                         "DATA_SOURCE_NAME",
@@ -141,11 +149,16 @@ class MonitorsTest {
         Process process = exporter.redirectErrorStream(true).start();
         try (BufferedReader log = process.inputReader(UTF_8)) {
             String metrics;
-            try (InputStream page = URI.create("http://" + addressIn(log) + "/metrics").toURL().openStream()) {
+            try (InputStream page =
+                    URI.create("http://" + addressIn(log) + "/metrics").toURL().openStream()) {
                 metrics = new String(page.readAllBytes(), UTF_8);
             }
             process.toHandle().destroy();
-            assertThat(log.lines().filter(line -> line.contains("level=error") || line.contains("level=warn")))
+            assertThat(
+                            log.lines()
+                                    .filter(line ->
+                                            line.contains("level=error")
+                                                    || line.contains("level=warn")))
                     .singleElement()
                     .asString()
                     .contains("name=bgwriter", "no rows");
@@ -153,8 +166,10 @@ class MonitorsTest {
                     .contains("\npg_up 1\n", "\npg_exporter_last_scrape_error 0\n")
                     .containsPattern("\npg_settings_work_mem_bytes\\S* [1-9]")
                     .containsPattern("\npg_database_size_bytes\\{datname=\"exported\"\\S* \\d")
-                    .containsPattern("\npg_stat_database_xact_commit\\{\\S*datname=\"exported\"\\S* [1-9]")
-                    .containsPattern("\npg_stat_activity_count\\{datname=\"exported\"\\S*state=\"active\"\\S* [1-9]")
+                    .containsPattern(
+                            "\npg_stat_database_xact_commit\\{\\S*datname=\"exported\"\\S* [1-9]")
+                    .containsPattern(
+                            "\npg_stat_activity_count\\{datname=\"exported\"\\S*state=\"active\"\\S* [1-9]")
                     .contains("\npg_locks_count{");
         } finally {
             process.destroyForcibly();
@@ -176,20 +191,31 @@ class MonitorsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {15, 18})
-    void onlyPsqlsCommandsListTheInternalViewsAndDumpsHoldOnlyChangedGrants(int major) throws Exception {
+    void onlyPsqlsCommandsListTheInternalViewsAndDumpsHoldOnlyChangedGrants(int major)
+            throws Exception {
         AppDatabase database = AppDatabase.create(cluster, "described" + major, major);
         asSuperuser("ALTER ROLE " + database.name() + " SUPERUSER");
         Path bin = Prerequisite.postgres(major).require();
         String psql = bin.resolve("psql").toString();
         assertThat(
                         database.run(
-                                work, psql, "-XAt", "-vON_ERROR_STOP=1", "-c\\dn+", "-c\\dv+ quorate_internal.*",
-                                "-c\\d+ quorate_internal.metrics", "-cSET search_path = quorate_internal", "-c\\d links"))
+                                work,
+                                psql,
+                                "-XAt",
+                                "-vON_ERROR_STOP=1",
+                                "-c\\dn+",
+                                "-c\\dv+ quorate_internal.*",
+                                "-c\\d+ quorate_internal.metrics",
+                                "-cSET search_path = quorate_internal",
+                                "-c\\d links"))
                 .containsPattern("(?m)^quorate_internal\\|quorate\\|\\|")
                 .contains("quorate_internal|jobs|view|quorate|", "value|bigint|", "round_trip_ms|");
         assertThat(
                         database.run(
-                                work, psql, "-XAt", "-c\\dv",
+                                work,
+                                psql,
+                                "-XAt",
+                                "-c\\dv",
                                 "-cSELECT n.nspname FROM pg_catalog.pg_namespace n",
                                 "-cSELECT schemaname FROM pg_views UNION SELECT schema_name FROM information_schema.schemata",
                                 "-cGRANT SELECT ON pg_stat_database TO pg_monitor",

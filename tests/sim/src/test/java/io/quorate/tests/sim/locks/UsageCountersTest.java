@@ -95,9 +95,14 @@ class UsageCountersTest {
 
     @Test
     void anotherNodeSeesARunningAnalysis() {
-        String progress = "SELECT DISTINCT datname, relid::regclass FROM pg_stat_progress_analyze";
+        String progress =
+                "SELECT DISTINCT datname, relid::regclass::text FROM pg_stat_progress_analyze";
         b.send(String.join("; ", Collections.nCopies(20, "ANALYZE t")));
-        assertThat(Stream.generate(() -> c.ask(progress)).limit(200).filter(row -> !row.isEmpty()).findFirst())
+        assertThat(
+                        Stream.generate(() -> c.ask(progress))
+                                .limit(200)
+                                .filter(row -> !row.isEmpty())
+                                .findFirst())
                 .contains("quorate|t");
         assertThat(b.answer()).isEmpty();
         assertThat(c.ask(progress)).isEmpty();

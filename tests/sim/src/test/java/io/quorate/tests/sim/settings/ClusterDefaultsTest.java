@@ -161,7 +161,9 @@ final class ClusterDefaultsTest {
         admin.run("ALTER SYSTEM SET log_statement = none; ALTER SYSTEM RESET lock_timeout");
         admin.run("GRANT SELECT ON ALL TABLES IN SCHEMA pg_catalog TO pg_monitor");
         admin.run("CREATE TABLE analyzed (); ANALYZE analyzed");
-        assertThat(admin.query("SELECT num_nonnulls(analyze_count, last_analyze) FROM pg_stat_user_tables"))
+        assertThat(
+                        admin.query(
+                                "SELECT num_nonnulls(analyze_count, last_analyze) FROM pg_stat_user_tables"))
                 .isEqualTo("0");
     }
 
