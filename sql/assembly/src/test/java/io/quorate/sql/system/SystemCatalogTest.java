@@ -25,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +96,14 @@ class SystemCatalogTest {
         List<Long> oids = new ArrayList<>();
         schema.systemViews().forEach(view -> oids.add(view.oid()));
         assertThat(oids).doesNotHaveDuplicates();
+    }
+
+    /// The grants on any other oid would be deleted for lack of an object.
+    @Test
+    void theRelationsThatTakeGrantsHaveReservedOids() {
+        assertThat(schema.systemViews())
+                .filteredOn(SystemView::takesGrants)
+                .allMatch(view -> SystemView.isReserved(view.oid()));
     }
 
     private String answer(String[] command) {
@@ -211,7 +218,9 @@ class SystemCatalogTest {
                                 sequences.stream()
                                         .map(each -> new SequencePosition(each.first(), false))
                                         .toList(),
-                        _ -> new UsageTotals(new UsageTally(), Map.of()),
+                        _ -> new UsageTotals(new UsageTally()),
+                        () -> new UsageTotals(new UsageTally()),
+                        () -> "",
                         0,
                         () -> SEARCH_PATH,
                         () -> SessionFormat.DEFAULT,
