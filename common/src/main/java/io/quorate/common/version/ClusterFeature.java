@@ -17,6 +17,7 @@ public enum ClusterFeature {
     CONSTRAINT_STATES(6, "a NOT ENFORCED constraint, or a NOT NULL with NOT VALID or NO INHERIT"),
     COMPUTED_DATA(6, "a record of the built-ins that computed a table's data"),
     INDEX_RECORDS(6, "an index that records what it holds for each row"),
+    NEWER_VALUES(6, "a database with the values of a PostgreSQL after 15"),
     HISTORY_ERASURE(6, "erasing history"),
     REPLICA_SETS(6, "a report of the voters of the groups that a node leads"),
     ROW_MOVES(6, "a deletion that says where its row has moved"),

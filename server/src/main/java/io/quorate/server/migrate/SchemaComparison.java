@@ -293,7 +293,8 @@ final class SchemaComparison {
                 .database(
                         OlderLocales.of(move.to()).keptIn(schema),
                         staging,
-                        PresentedVersion.of(move.target()));
+                        PresentedVersion.of(move.target()),
+                        PresentedVersion.valuesOf(move.to()));
         try (SqlClient client = move.target().connect(staging)) {
             for (String statement : schema.afterRows()) {
                 findings.attempt(client, statement, statement);

@@ -85,18 +85,45 @@ final class SchemaCopy {
     /// Creates the dumped database with the version of PostgreSQL that suits its source.
     void database(Dump schema, String name, Source source) throws SQLException, IOException {
         OlderLocales older;
+        int values;
         try (SqlClient from = source.connect()) {
             older = OlderLocales.of(from);
+            values = PresentedVersion.valuesOf(from);
         }
         database(
                 older.keptIn(schema),
                 name,
                 PresentedVersion.choose(
-                        source, note -> findings.add(Kind.NOTE, note, source.database())));
+                        source, note -> findings.add(Kind.NOTE, note, source.database())),
+                values);
+    }
+
+    /// A cluster refuses an option until all its nodes know it, and then stays with the default.
+    private void setVersion(
+            SqlClient client, String database, String option, int major, String verb)
+            throws SQLException {
+        client.execute("BEGIN");
+        SQLException refusal =
+                client.attempt(
+                        "ALTER DATABASE "
+                                + SqlClient.identifier(database)
+                                + " "
+                                + option
+                                + " "
+                                + major);
+        client.execute("COMMIT");
+        if (refusal != null && major != PresentedVersion.DEFAULT) {
+            findings.add(
+                    Kind.NOTE,
+                    "the target " + verb + " PostgreSQL 15",
+                    SqlClient.messageOf(refusal));
+        }
     }
 
     /// Creates the dumped database under the given name, in UTF-8, without the statements of [Dump#afterRows].
-    void database(Dump schema, String name, int postgresVersion) throws SQLException {
+    ///
+    /// @param values the version of PostgreSQL whose values the database is to compute
+    void database(Dump schema, String name, int postgresVersion, int values) throws SQLException {
         Set<String> late = Set.copyOf(schema.afterRows());
         List<String> statements =
                 schema.statements().stream()
@@ -114,21 +141,10 @@ final class SchemaCopy {
                         "CREATE DATABASE " + SqlClient.identifier(name) + " TEMPLATE template0");
             }
             if (postgresVersion != PresentedVersion.DEFAULT) {
-                // A cluster refuses the option until all its nodes know it.
-                client.execute("BEGIN");
-                SQLException refusal =
-                        client.attempt(
-                                "ALTER DATABASE "
-                                        + SqlClient.identifier(name)
-                                        + " POSTGRES_VERSION "
-                                        + postgresVersion);
-                client.execute("COMMIT");
-                if (refusal != null) {
-                    findings.add(
-                            Kind.NOTE,
-                            "the target reports PostgreSQL 15",
-                            SqlClient.messageOf(refusal));
-                }
+                setVersion(client, name, "POSTGRES_VERSION", postgresVersion, "reports");
+            }
+            if (postgresVersion != PresentedVersion.DEFAULT || values != PresentedVersion.DEFAULT) {
+                setVersion(client, name, "POSTGRES_VALUES", values, "computes the values of");
             }
         }
         try (SqlClient client = target.connect(name)) {

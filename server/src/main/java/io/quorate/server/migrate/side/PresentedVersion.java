@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Chooses the version of PostgreSQL that a migrated database presents itself as.
+/// Chooses the version of PostgreSQL that a migrated database presents itself as, and that whose values it computes.
 public final class PresentedVersion {
     public static final int DEFAULT = 15;
 
@@ -32,6 +32,17 @@ public final class PresentedVersion {
         notes.accept(
                 "the target reports PostgreSQL 15, because pg_dump is older than 18; run ALTER DATABASE with POSTGRES_VERSION 18 after the move");
         return DEFAULT;
+    }
+
+    /// Returns the version of PostgreSQL whose values a server computes in the client's database.
+    /// Its rows may hold such values, for example the stems in a `tsvector`.
+    public static int valuesOf(SqlClient client) throws SQLException {
+        // Releases up to 0.5.0 lack the setting.
+        return client.isQuorate()
+                ? Integer.parseInt(
+                        client.value(
+                                "SELECT coalesce(current_setting('postgres_values', true), '15')"))
+                : Math.clamp(of(client), DEFAULT, NEWER);
     }
 
     /// Whether the NOT NULL constraints of a server have names.

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
+import io.quorate.sql.catalog.dialect.ValuesVersion;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -186,6 +187,12 @@ public final class Catalog {
     public PostgresVersion postgresVersionOf(long databaseOid) {
         DatabaseDescriptor database = database(databaseOid);
         return database == null ? PostgresVersion.DEFAULT : database.postgresVersion();
+    }
+
+    /// The default for a database that has been dropped.
+    public ValuesVersion valuesVersionOf(long databaseOid) {
+        DatabaseDescriptor database = database(databaseOid);
+        return database == null ? ValuesVersion.DEFAULT : database.valuesVersion();
     }
 
     Schema.SystemViews systemViews() {

@@ -4,6 +4,7 @@ import io.quorate.common.codec.Fixed;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
+import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,7 +33,8 @@ public record DatabaseDescriptor(
         List<TextSearchDescriptor> searchConfigurations,
         Replication replication,
         DatabaseLocale locale,
-        PostgresVersion postgresVersion)
+        PostgresVersion postgresVersion,
+        ValuesVersion valuesVersion)
         implements CatalogObject {
     /// The database that a cluster begins with, named `quorate` unless it was renamed.
     public static final long FIRST_OID = 5;
@@ -103,7 +105,8 @@ public record DatabaseDescriptor(
                 List.of(),
                 Replication.NONE,
                 DatabaseLocale.C,
-                PostgresVersion.DEFAULT);
+                PostgresVersion.DEFAULT,
+                ValuesVersion.DEFAULT);
     }
 
     public @Nullable Extension extension(String wanted) {
@@ -160,7 +163,8 @@ public record DatabaseDescriptor(
                 only(TextSearchDescriptor.class, all),
                 new Replication(replication.capture(), only(Publication.class, all), identities),
                 locale,
-                postgresVersion);
+                postgresVersion,
+                valuesVersion);
     }
 
     private static <T> List<T> only(Class<T> type, List<CatalogObject> all) {
@@ -177,6 +181,10 @@ public record DatabaseDescriptor(
 
     public DatabaseDescriptor with(PostgresVersion version) {
         return RecordCopy.of(this).set(DatabaseDescriptor::postgresVersion).to(version).build();
+    }
+
+    public DatabaseDescriptor with(ValuesVersion version) {
+        return RecordCopy.of(this).set(DatabaseDescriptor::valuesVersion).to(version).build();
     }
 
     public DatabaseDescriptor withName(String newName) {
@@ -196,7 +204,8 @@ public record DatabaseDescriptor(
                 searchConfigurations,
                 replication,
                 locale,
-                postgresVersion);
+                postgresVersion,
+                valuesVersion);
     }
 
     public DatabaseDescriptor withSettings(Map<String, String> newSettings) {
@@ -221,7 +230,8 @@ public record DatabaseDescriptor(
                 searchConfigurations,
                 replication.with(Replication.Capture.OFF),
                 locale,
-                postgresVersion);
+                postgresVersion,
+                valuesVersion);
     }
 
     /// Renumbers the contents. The database gets its own oid from [#copyAs].

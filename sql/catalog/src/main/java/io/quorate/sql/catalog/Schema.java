@@ -313,9 +313,11 @@ public final class Schema {
         return catalog.postgresVersionOf(databaseOid);
     }
 
-    /// Whether the database presents itself as a version of PostgreSQL with that behaviour.
+    /// Whether the database follows a version of PostgreSQL with that behaviour.
     public boolean has(Difference difference) {
-        return postgresVersion().has(difference);
+        return difference.isOfValues()
+                ? catalog.valuesVersionOf(databaseOid).has(difference)
+                : postgresVersion().has(difference);
     }
 
     /// The locale of its default collation; null for the order of code points.

@@ -129,8 +129,9 @@ final class SessionParts implements AutoCloseable {
             String own = value == null ? services.settings().ownValue(name) : null;
             return own == null ? value : new StoredSettings.Value(own, SettingSource.DEFAULT);
         });
-        settings.readPostgresVersionFrom(
-                () -> services.schemas().catalog().postgresVersionOf(login.database()));
+        settings.readPostgresVersionsFrom(
+                () -> services.schemas().catalog().postgresVersionOf(login.database()),
+                () -> services.schemas().catalog().valuesVersionOf(login.database()));
         transactions = newTransactions(services, login, settings, memory);
         settings.askForStandby(transactions.active().standby()::isStandby);
         settings.askForVectorExtension(() ->

@@ -30,6 +30,9 @@ public final class SettingDependence {
     /// The output functions of `bytea`, `real` and `double precision`, and the three functions on the forms of `tid`.
     private static final Set<Integer> TYPE_FUNCTIONS = Set.of(31, 201, 215, 48, 49, 2439);
 
+    /// JSON_EXISTS, JSON_QUERY and JSON_VALUE.
+    private static final Set<Integer> JSON_SEARCHES = Set.of(9813, 9814, 9815);
+
     private SettingDependence() {}
 
     /// The volatility of one call. `text || any` and its kin are declared stable, but PostgreSQL inlines them as casts
@@ -65,7 +68,8 @@ public final class SettingDependence {
                 && functionOid != POPULATE_RECORD
                 && functionOid != CRYPT
                 && !TYPE_FUNCTIONS.contains(functionOid)
-                && !castsToText(functionOid);
+                && !castsToText(functionOid)
+                && !isSessionJsonSearch(functionOid);
     }
 
     /// Whether the function runs a query that it is given, by [CallContext#forEachRow], or needs the statement's
@@ -76,6 +80,12 @@ public final class SettingDependence {
                 || functionOid == TS_STAT_WITH_WEIGHTS
                 || functionOid == TXID_CURRENT_SNAPSHOT
                 || functionOid == PG_CURRENT_SNAPSHOT;
+    }
+
+    /// The variants of the SQL/JSON searches are those that convert to a type by the session's formats.
+    private static boolean isSessionJsonSearch(int functionOid) {
+        return Revisions.isVariant(functionOid)
+                && JSON_SEARCHES.contains(Revisions.originalOid(functionOid));
     }
 
     private static boolean castsToText(int functionOid) {

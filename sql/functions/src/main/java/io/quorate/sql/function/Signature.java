@@ -1,5 +1,6 @@
 package io.quorate.sql.function;
 
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import java.util.List;
@@ -7,13 +8,25 @@ import org.jspecify.annotations.Nullable;
 
 /// The types at one place of call, after resolution: nothing polymorphic is left.
 ///
-/// @param collation that the arguments of a user's routine or a regular expression derive; null for the default
+/// @param collation that the arguments of a user's routine derive; null for the default
 /// @param domains for each argument of a user's routine, the oid of its domain or 0; empty if none is known
+/// @param classes those of the call's regular expressions
+/// @param isRevised whether the call is of the function's [variant][Revisions]
 public record Signature(
         List<SqlType> argumentTypes,
         SqlType resultType,
         @Nullable Collation collation,
-        List<Long> domains) {
+        List<Long> domains,
+        CharClasses classes,
+        boolean isRevised) {
+    public Signature(
+            List<SqlType> argumentTypes,
+            SqlType resultType,
+            @Nullable Collation collation,
+            List<Long> domains) {
+        this(argumentTypes, resultType, collation, domains, CharClasses.DEFAULT, false);
+    }
+
     public Signature(
             List<SqlType> argumentTypes, SqlType resultType, @Nullable Collation collation) {
         this(argumentTypes, resultType, collation, List.of());
@@ -21,5 +34,13 @@ public record Signature(
 
     public Signature(List<SqlType> argumentTypes, SqlType resultType) {
         this(argumentTypes, resultType, null);
+    }
+
+    public Signature with(CharClasses newClasses) {
+        return new Signature(argumentTypes, resultType, collation, domains, newClasses, isRevised);
+    }
+
+    Signature revised() {
+        return new Signature(argumentTypes, resultType, collation, domains, classes, true);
     }
 }

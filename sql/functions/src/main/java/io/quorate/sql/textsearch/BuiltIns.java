@@ -25,6 +25,12 @@ public final class BuiltIns {
             CONFIGURATIONS.stream()
                     .collect(Collectors.toUnmodifiableMap(Configuration::oid, each -> each));
 
+    private static final Map<Long, Configuration> WITH_NEWER_STEMS =
+            CONFIGURATIONS.stream()
+                    .collect(
+                            Collectors.toUnmodifiableMap(
+                                    Configuration::oid, Configuration::withNewerStems));
+
     private static final Map<String, Configuration> BY_NAME =
             CONFIGURATIONS.stream()
                     .collect(
@@ -46,6 +52,12 @@ public final class BuiltIns {
         return BY_NAME.get(name);
     }
 
+    /// Returns any configuration with the stemmers of PostgreSQL 18. The built-in ones are ready-made.
+    public static Configuration withNewerStems(Configuration configuration) {
+        Configuration builtIn = WITH_NEWER_STEMS.get(configuration.oid());
+        return builtIn != null ? builtIn : configuration.withNewerStems();
+    }
+
     /// That of the extension `unaccent` too.
     public static @Nullable Dictionary dictionary(long oid) {
         return DICTIONARIES_BY_OID.get(oid);
@@ -61,7 +73,7 @@ public final class BuiltIns {
     }
 
     private static Configuration configurationOf(Dictionary dictionary) {
-        if (!(dictionary instanceof Dictionary.Snowball(Language language))) {
+        if (!(dictionary instanceof Dictionary.Snowball(Language language, _))) {
             return new Configuration(
                     SIMPLE_CONFIGURATION_OID, dictionary.name(), mappings(dictionary, dictionary));
         }

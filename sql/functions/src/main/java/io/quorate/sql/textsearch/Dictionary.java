@@ -17,6 +17,11 @@ public sealed interface Dictionary {
         return false;
     }
 
+    /// Returns the dictionary with the stemmer of PostgreSQL 18, if it has a stemmer.
+    default Dictionary withNewerStems() {
+        return this;
+    }
+
     /// Only folds the case.
     record Simple() implements Dictionary {
         @Override
@@ -61,11 +66,20 @@ public sealed interface Dictionary {
     }
 
     /// Folds the case, drops stop words and stems the rest.
-    record Snowball(Language language) implements Dictionary {
+    record Snowball(Language language, boolean hasNewerStems) implements Dictionary {
         private static final long FIRST_OID = 13_151;
 
         /// Longer tokens are no words, and some stemmers would take quadratic time.
         private static final int STEMMED_BYTES_MAX = 1000;
+
+        public Snowball(Language language) {
+            this(language, false);
+        }
+
+        @Override
+        public Dictionary withNewerStems() {
+            return new Snowball(language, true);
+        }
 
         /// The language's configuration has the next oid.
         @Override
@@ -85,7 +99,7 @@ public sealed interface Dictionary {
             if (!Characters.fitsInBytes(token, STEMMED_BYTES_MAX)) {
                 return word;
             }
-            return StopWords.of(language).contains(word) ? "" : language.stem(word);
+            return StopWords.of(language).contains(word) ? "" : language.stem(word, hasNewerStems);
         }
 
         public boolean hasStopWords() {

@@ -33,8 +33,8 @@ import org.tartarus.snowball.ext.TamilStemmer;
 import org.tartarus.snowball.ext.TurkishStemmer;
 import org.tartarus.snowball.ext.YiddishStemmer;
 
-/// The Snowball languages, in the order of their oids. Lucene 9 has the stemmers of PostgreSQL 15, but for Yiddish; Lucene 10
-/// stems English, German, Romanian and Swedish differently. Indexes store the stems, so they must never change.
+/// The Snowball languages, in the order of their oids. Lucene 9 has the stemmers of PostgreSQL 15, but for Yiddish. [NewerStems] derives
+/// those of 18 from them. Indexes store the stems, so they must never change.
 public enum Language {
     ARABIC,
     ARMENIAN,
@@ -70,9 +70,11 @@ public enum Language {
     }
 
     /// The stem of a word in lower case. A word that is all suffix stays whole.
-    String stem(String word) {
+    ///
+    /// @param isNewer whether to use the algorithm of PostgreSQL 18
+    String stem(String word, boolean isNewer) {
         if (word.codePointCount(0, word.length()) == word.length()) {
-            return stemChars(word);
+            return stemChars(word, isNewer);
         }
         // The stemmers would count a surrogate pair as two letters, so one surrogate stands in for
         // it.
@@ -94,7 +96,7 @@ public enum Language {
                                                 ? each
                                                 : Character.MIN_SURROGATE + pairs.indexOf(each))));
         StringBuilder stem = new StringBuilder();
-        stemChars(narrow.toString())
+        stemChars(narrow.toString(), isNewer)
                 .chars()
                 .forEach(each ->
                         stem.appendCodePoint(
@@ -104,12 +106,19 @@ public enum Language {
         return stem.toString();
     }
 
-    private String stemChars(String word) {
+    private String stemChars(String word, boolean isNewer) {
+        String stem = isNewer ? NewerStems.of(word, this, this::olderStem) : olderStem(word);
+        return stem.isEmpty() ? word : stem;
+    }
+
+    private String olderStem(String word) {
+        if (this == GREEK && GreekStem.isDoubled(word)) {
+            return "ισα";
+        }
         SnowballStemmer stemmer = newStemmer();
         stemmer.setCurrent(word);
         stemmer.stem();
-        String stem = stemmer.getCurrent();
-        return stem.isEmpty() ? word : stem;
+        return stemmer.getCurrent();
     }
 
     /// Stemmers have state, and are cheap to create.

@@ -60,7 +60,8 @@ final class TestContext implements CallContext, CatalogLookup {
                         format.byteaHex(),
                         format.transactionMicros(),
                         format.names(),
-                        format.positions());
+                        format.positions(),
+                        false);
     }
 
     @Override

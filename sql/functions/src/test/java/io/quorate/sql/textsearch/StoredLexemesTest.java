@@ -21,21 +21,7 @@ import org.tartarus.snowball.Among;
 class StoredLexemesTest {
     @Test
     void stemsAndStopWordsStayTheSame() throws ReflectiveOperationException {
-        StringJoiner checksums = new StringJoiner(" ");
-        for (Language language : Language.values()) {
-            List<String> affixes = affixes(language);
-            Random random = new Random(1);
-            List<String> output = new ArrayList<>(new TreeSet<>(StopWords.of(language)));
-            for (int i = 0; i < 3_000; i++) {
-                StringBuilder word = new StringBuilder();
-                for (int parts = 1 + i % 4; parts > 0; parts--) {
-                    word.append(affixes.get(random.nextInt(affixes.size())));
-                }
-                output.add(new Dictionary.Snowball(language).lexize(word.toString()));
-            }
-            checksums.add(language.sqlName() + "=" + checksum(String.join(" ", output)));
-        }
-        assertThat(checksums.toString())
+        assertThat(checksums(List.of(Language.values()), false))
                 .isEqualTo(
 """
 arabic=720f3a33 armenian=5094367a basque=8740b4fc catalan=a5e8f203 danish=f0bc17b1 dutch=267235f8 english=955030fd \
@@ -44,6 +30,38 @@ irish=1e778d3a italian=dbe93f7e lithuanian=54c935de nepali=d7abed8 norwegian=aa6
 romanian=dfd6ad51 russian=7bb01912 serbian=6a7f4182 spanish=d51c8797 swedish=de4a0a69 tamil=ff933ce2 turkish=ac004d70 \
 yiddish=799854ce\
 """);
+    }
+
+    @Test
+    void newerStemsStayTheSame() throws ReflectiveOperationException {
+        List<Language> changed = List.of(Language.GERMAN, Language.ROMANIAN, Language.SWEDISH);
+        assertThat(checksums(changed, true))
+                .isEqualTo("german=dece0515 romanian=691f3280 swedish=1fbceeb2");
+    }
+
+    @Test
+    void aGreekWordOnWhichLuceneFailsHasTheStemOfPostgres() {
+        assertThat(new Dictionary.Snowball(Language.GREEK).lexize("ισαίσα")).isEqualTo("ισα");
+    }
+
+    private static String checksums(List<Language> languages, boolean hasNewerStems)
+            throws ReflectiveOperationException {
+        StringJoiner checksums = new StringJoiner(" ");
+        for (Language language : languages) {
+            List<String> affixes = affixes(language);
+            Random random = new Random(1);
+            List<String> output = new ArrayList<>(new TreeSet<>(StopWords.of(language)));
+            for (int i = 0; i < 3_000; i++) {
+                StringBuilder word = new StringBuilder();
+                for (int parts = 1 + i % 4; parts > 0; parts--) {
+                    word.append(affixes.get(random.nextInt(affixes.size())));
+                }
+                output.add(
+                        new Dictionary.Snowball(language, hasNewerStems).lexize(word.toString()));
+            }
+            checksums.add(language.sqlName() + "=" + checksum(String.join(" ", output)));
+        }
+        return checksums.toString();
     }
 
     @Test

@@ -13,7 +13,11 @@ public enum CharClasses {
     /// Under an ICU collation, the classes follow Unicode's general categories.
     UNICODE,
     /// As in the GNU C library, digits are ASCII, and whatever is visible but no letter or digit is punctuation.
-    GLIBC;
+    GLIBC,
+    /// As `pg_c_utf8`: Unicode's properties, except that digits are ASCII and symbols are punctuation.
+    C_UTF8,
+    /// As `pg_unicode_fast`: Unicode's properties.
+    UNICODE_FAST;
 
     /// Computed on first use.
     private static final class Unicode {
@@ -81,6 +85,43 @@ public enum CharClasses {
         }
     }
 
+    /// The classes of PostgreSQL's provider `builtin`. Computed on first use.
+    private static final class Builtin {
+        private static final CharSet ALPHA = CharSet.where(Character::isAlphabetic);
+        private static final CharSet UPPER = CharSet.where(Character::isUpperCase);
+        private static final CharSet LOWER = CharSet.where(Character::isLowerCase);
+
+        static final Map<String, CharSet> POSIX =
+                all(CharSet.DIGIT, Unicode.categories("P", "S").without(ALPHA));
+        static final Map<String, CharSet> STANDARD =
+                all(Unicode.categories("Nd"), Unicode.categories("P"));
+
+        private static Map<String, CharSet> all(CharSet digit, CharSet punct) {
+            return Map.of(
+                    "alpha",
+                    ALPHA,
+                    "alnum",
+                    CharSet.union(List.of(ALPHA, digit)),
+                    "upper",
+                    UPPER,
+                    "lower",
+                    LOWER,
+                    "digit",
+                    digit,
+                    "punct",
+                    punct,
+                    "print",
+                    Unicode.categories("Cc", "Cs", "Cn", "Zl", "Zp").complement(),
+                    "graph",
+                    Unicode.categories("Cc", "Cs", "Cn", "Z").complement(),
+                    "word",
+                    CharSet.union(List.of(ALPHA, digit, CharSet.WORD)),
+                    "space",
+                    CharSet.union(
+                            List.of(Unicode.categories("Z"), CharSet.SPACE, CharSet.of(0x85))));
+        }
+    }
+
     /// False only if the pattern means the same under all classes.
     public static boolean mayAffect(String pattern) {
         for (int at = pattern.indexOf('\\');
@@ -101,6 +142,8 @@ public enum CharClasses {
                     case DEFAULT -> Map.of();
                     case UNICODE -> Unicode.BY_NAME;
                     case GLIBC -> Glibc.BY_NAME;
+                    case C_UTF8 -> Builtin.POSIX;
+                    case UNICODE_FAST -> Builtin.STANDARD;
                 };
         CharSet set = own.get(isAnyLetter ? "alpha" : name);
         return set != null ? set : CharSet.named(name, ignoresCase);

@@ -17,6 +17,7 @@ import java.time.ZoneId;
 ///     microseconds since 2000-01-01 UTC
 /// @param names what the `reg…` types are called
 /// @param positions how the `tid` of a row is shown
+/// @param prefersOwnAbbreviations whether an abbreviation in input first means a clock of `zone`
 public record SessionFormat(
         Zone zone,
         DateStyle dateStyle,
@@ -26,7 +27,8 @@ public record SessionFormat(
         boolean byteaHex,
         long transactionMicros,
         ObjectNames names,
-        RowPositions positions) {
+        RowPositions positions,
+        boolean prefersOwnAbbreviations) {
     public SessionFormat(
             Zone zone,
             DateStyle dateStyle,
@@ -45,7 +47,8 @@ public record SessionFormat(
                 byteaHex,
                 transactionMicros,
                 names,
-                RowPositions.NONE);
+                RowPositions.NONE,
+                false);
     }
 
     public enum DateStyle {
@@ -92,7 +95,8 @@ public record SessionFormat(
                 byteaHex,
                 transactionMicros,
                 names,
-                positions);
+                positions,
+                prefersOwnAbbreviations);
     }
 
     public SessionFormat withTransactionMicros(long micros) {
@@ -105,7 +109,8 @@ public record SessionFormat(
                 byteaHex,
                 micros,
                 names,
-                positions);
+                positions,
+                prefersOwnAbbreviations);
     }
 
     public SessionFormat withNames(ObjectNames newNames) {
@@ -118,7 +123,8 @@ public record SessionFormat(
                 byteaHex,
                 transactionMicros,
                 newNames,
-                positions);
+                positions,
+                prefersOwnAbbreviations);
     }
 
     public SessionFormat withPositions(RowPositions newPositions) {
@@ -131,6 +137,21 @@ public record SessionFormat(
                 byteaHex,
                 transactionMicros,
                 names,
-                newPositions);
+                newPositions,
+                prefersOwnAbbreviations);
+    }
+
+    public SessionFormat preferringOwnAbbreviations() {
+        return new SessionFormat(
+                zone,
+                dateStyle,
+                dateOrder,
+                intervalStyle,
+                extraFloatDigits,
+                byteaHex,
+                transactionMicros,
+                names,
+                positions,
+                true);
     }
 }

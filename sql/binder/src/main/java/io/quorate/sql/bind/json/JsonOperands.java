@@ -5,13 +5,14 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.PatternClasses;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
-import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.bind.scope.RevisedCalls;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedRoutine;
 import io.quorate.sql.function.Volatility;
-import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.json.SqlJsonFunction;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Compound.Json;
@@ -22,7 +23,6 @@ import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
-import io.quorate.sql.type.collation.IcuLocale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -156,11 +156,7 @@ public record JsonOperands(Binding binding, Coercer coercer, Host host) {
 
     /// The character classes of `like_regex` in this database.
     CharClasses classes() {
-        Schema schema = binding.context().schema();
-        IcuLocale locale = schema.defaultLocale();
-        return locale != null && schema.database().locale().appliesToPaths()
-                ? UnicodePatterns.classesOf(locale)
-                : CharClasses.DEFAULT;
+        return PatternClasses.ofPaths(binding.context().schema());
     }
 
     Expr cast(Expr value, SqlType type, int position) {
@@ -185,6 +181,19 @@ public record JsonOperands(Binding binding, Coercer coercer, Host host) {
                                 result,
                                 isStable ? Volatility.STABLE : Volatility.IMMUTABLE)),
                 arguments);
+    }
+
+    /// As [#call], for JSON_EXISTS, JSON_QUERY and JSON_VALUE.
+    Expr search(
+            SqlJsonFunction function, List<Expr> arguments, SqlType result, boolean usesTimeZone) {
+        List<SqlType> types = typesOf(arguments);
+        if (usesTimeZone
+                || types.stream().noneMatch(SqlJsonFunction::needsSession)
+                || !binding.context().schema().has(Difference.IMMUTABLE_JSON_SEARCHES)) {
+            return call(function, arguments, result, usesTimeZone);
+        }
+        ResolvedFunction original = function.resolved(types, result, Volatility.IMMUTABLE);
+        return new Expr.Call(Callee.of(RevisedCalls.variantOf(original)), arguments);
     }
 
     static List<SqlType> typesOf(List<Expr> values) {

@@ -153,7 +153,7 @@ record SearchBinder(
                         || variables.stream()
                                 .anyMatch(each -> each.type().category() == TypeCategory.DATE_TIME);
         return inDomain(
-                JsonOperands.call(
+                operands.search(
                         SqlJsonFunction.valueOf(function.name()),
                         arguments,
                         type.base(),

@@ -306,7 +306,8 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
                 }
                 yield function.function().name().equals("pg_typeof")
                         ? typeOf(call, Callee.of(function), coerced.getFirst())
-                        : ShortIds.call(Callee.of(function), coerced);
+                        : ShortIds.call(
+                                Callee.of(expressions.binding().revised().of(function)), coerced);
             }
             case ResolvedRoutine.TypeConversion conversion -> {
                 requirePlain(call);

@@ -2,17 +2,21 @@ package io.quorate.sql.bind.resolve;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.catalog.CastDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.dialect.MissingFeatures;
 import io.quorate.sql.function.resolve.CommonType;
+import io.quorate.sql.json.Json;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.cast.TypedLiteral;
@@ -135,7 +139,7 @@ public final class Coercer {
                             || type.kind() == TypeKind.TIMESTAMP
                             || type.kind() == TypeKind.TIMESTAMPTZ)
                     && !new TypedLiteral(constant.value(), coercion, typed.value())
-                            .isFixed(binding.context().format().names())) {
+                            .isFixed(binding.context().format())) {
                 // Each call of a SQL function reads its literals again.
                 return new Expr.Cast(expr, type, coercion, context == CastContext.EXPLICIT);
             }
@@ -146,7 +150,26 @@ public final class Coercer {
         if (expr instanceof Constant constant && constant.value() == null) {
             return Constant.nullOf(type);
         }
-        return new Expr.Cast(expr, type, coercion, context == CastContext.EXPLICIT);
+        return new Expr.Cast(
+                castsJsonNull(source, type) ? withoutJsonNull(expr) : expr,
+                type,
+                coercion,
+                context == CastContext.EXPLICIT);
+    }
+
+    private boolean castsJsonNull(SqlType source, SqlType type) {
+        return source.kind() == TypeKind.JSONB
+                && (type.kind() == TypeKind.BOOL || type.category() == TypeCategory.NUMERIC)
+                && binding.context().schema().has(Difference.JSON_NULL_CASTS);
+    }
+
+    /// `NULLIF(document, 'null')`. The cast itself stays strict, as the optimizer expects.
+    private Expr withoutJsonNull(Expr document) {
+        return new Expr.NullIf(
+                Callee.of(
+                        binding.functions().operators().resolve("=", SqlType.JSONB, SqlType.JSONB)),
+                document,
+                new Constant(Json.Null.INSTANCE, SqlType.JSONB));
     }
 
     /// Whether every integer of the first type is the same datum of the second.

@@ -18,9 +18,9 @@ import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Derivation;
-import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.collation.ValueLocales;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,9 @@ public final class CollationBinder {
             new CollationBinder(binding).noteHiddenLocales(written, bound);
         }
         if (!binding.hasCollations() && !usesNamedRows(written, bound)) {
-            return bound;
+            return PatternClasses.ofText(null, binding.context().schema()) == CharClasses.DEFAULT
+                    ? bound
+                    : new CollationBinder(binding).withUnicodeClasses(written, bound);
         }
         CollationBinder binder = new CollationBinder(binding);
         binder.derivations.derive(written, bound.type());
@@ -142,15 +144,12 @@ public final class CollationBinder {
                                 .and(binding.declaredType(any.query()).collation())
                         : derivations.input(written);
         Functions functions = binding.functions();
-        IcuLocale ofDatabase = derivations.localeOf(null);
+        Schema schema = binding.context().schema();
         Expr result =
-                ofDatabase != null
-                                && binding.context().schema().database().locale().appliesToPaths()
-                        ? PatternClasses.OF_PATHS.under(ofDatabase, bound, functions)
-                        : bound;
+                PatternClasses.OF_PATHS.under(PatternClasses.ofPaths(schema), bound, functions);
         return input.isDetermined()
                 ? PatternClasses.OF_TEXT.under(
-                        derivations.localeOf(input.collation()), result, functions)
+                        PatternClasses.ofText(input.collation(), schema), result, functions)
                 : result;
     }
 

@@ -268,8 +268,8 @@ public final class OperatorBinder {
             requireBuiltInSchema(name, operands, position);
         }
         Operators all = binding.functions().operators();
-        return Callee.of(
-                coercer.<ResolvedOperator>resolved(
+        ResolvedOperator resolved =
+                coercer.resolved(
                         typesOf(operands),
                         types ->
                                 all.resolve(
@@ -278,7 +278,8 @@ public final class OperatorBinder {
                                         types.getLast(),
                                         this::exists,
                                         coercer.rules()),
-                        position));
+                        position);
+        return Callee.of(binding.revised().of(resolved));
     }
 
     private static List<SqlType> typesOf(List<Operand> operands) {

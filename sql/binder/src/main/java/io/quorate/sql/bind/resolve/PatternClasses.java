@@ -3,6 +3,8 @@ package io.quorate.sql.bind.resolve;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
@@ -11,6 +13,7 @@ import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.json.path.JsonPath;
 import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
 import java.util.List;
 import java.util.Objects;
@@ -55,16 +58,36 @@ public enum PatternClasses {
                                                 : callee));
     }
 
-    /// Gives the classes of a locale to the root of the expression, if that is such a call.
-    Expr under(@Nullable IcuLocale locale, Expr expr, Functions functions) {
-        if (locale == null) {
+    /// Returns the classes of text under a collation.
+    ///
+    /// @param collation null for the default
+    public static CharClasses ofText(@Nullable Collation collation, Schema schema) {
+        IcuLocale locale =
+                collation == null || collation.isDefault()
+                        ? schema.defaultLocale()
+                        : collation.locale();
+        return locale == null
+                ? Collations.codePointClasses(collation, schema)
+                : UnicodePatterns.classesOf(locale);
+    }
+
+    /// Returns the classes of `like_regex` in a database.
+    public static CharClasses ofPaths(Schema schema) {
+        return schema.defaultLocale() == null || schema.database().locale().appliesToPaths()
+                ? ofText(null, schema)
+                : CharClasses.DEFAULT;
+    }
+
+    /// Gives classes to the root of the expression, if that is such a call.
+    Expr under(CharClasses classes, Expr expr, Functions functions) {
+        if (classes == CharClasses.DEFAULT) {
             return expr;
         }
         return withCallees(
                 expr,
                 callee ->
                         hasVariant(callee, functions) && mayUseClasses(expr)
-                                ? rebound(callee, UnicodePatterns.classesOf(locale), functions)
+                                ? rebound(callee, classes, functions)
                                 : callee);
     }
 

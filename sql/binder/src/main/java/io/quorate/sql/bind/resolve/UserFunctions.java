@@ -50,12 +50,13 @@ public final class UserFunctions {
     /// Resolves a built-in or a user's function for the types of one call.
     public static ResolvedFunction resolve(long oid, Signature signature, Binding binding) {
         if (binding.functions().byOid((int) oid) instanceof SqlFunction builtIn) {
-
-            return new ResolvedFunction(
-                    builtIn,
-                    signature.argumentTypes(),
-                    signature.resultType(),
-                    new CollatedCalls(binding).step(builtIn, signature));
+            ResolvedFunction original =
+                    new ResolvedFunction(
+                            builtIn,
+                            signature.argumentTypes(),
+                            signature.resultType(),
+                            new CollatedCalls(binding).step(builtIn, signature));
+            return binding.revised().of(original);
         }
         RoutineDescriptor routine = require(oid, binding);
         if (routine.isConstructor() && routine.body() instanceof RoutineDescriptor.Source source) {

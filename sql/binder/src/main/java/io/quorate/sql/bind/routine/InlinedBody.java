@@ -79,7 +79,7 @@ final class InlinedBody {
                 return null;
             }
             return body.binding.literals().typed().stream()
-                            .allMatch(literal -> literal.isFixed(context.format().names()))
+                            .allMatch(literal -> literal.isFixed(context.format()))
                     ? bound
                     : null;
         } catch (QuorateException error) {

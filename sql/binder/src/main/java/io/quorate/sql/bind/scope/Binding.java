@@ -524,6 +524,10 @@ public final class Binding {
         }
     }
 
+    public RevisedCalls revised() {
+        return new RevisedCalls(context.schema());
+    }
+
     /// False while every expression so far has the default collation, and that has no locale.
     public boolean hasCollations() {
         return hasCollations || context.schema().defaultLocale() != null;

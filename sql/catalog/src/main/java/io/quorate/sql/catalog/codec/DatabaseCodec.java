@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
+import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ public final class DatabaseCodec {
 
     /// Of a database that has another [PostgresVersion] than the default, from cluster version 5 on.
     private static final int WITH_POSTGRES_VERSION = 2;
+
+    /// Of a database that has another [ValuesVersion] than the default, from cluster version 6 on.
+    private static final int WITH_VALUES_VERSION = 3;
 
     private static final Codec<Replication.Identity> IDENTITY =
             Codecs.record(Replication.Identity.class).with("kind", PartCodecs.LETTER);
@@ -46,14 +50,19 @@ public final class DatabaseCodec {
                     .without("searchConfigurations", List.of())
                     .without("replication", Replication.NONE)
                     .without("locale", DatabaseLocale.C)
-                    .without("postgresVersion", PostgresVersion.DEFAULT);
+                    .without("postgresVersion", PostgresVersion.DEFAULT)
+                    .without("valuesVersion", ValuesVersion.DEFAULT);
 
     private DatabaseCodec() {}
 
     /// @param database null for the row that hides a dropped initial database
     public static ByteSlice write(@Nullable DatabaseDescriptor database) {
         ByteWriter out = new ByteWriter(64);
-        if (database == null || database.postgresVersion() == PostgresVersion.DEFAULT) {
+        if (database != null && database.valuesVersion() != ValuesVersion.DEFAULT) {
+            out.putByte(WITH_VALUES_VERSION);
+            out.putByte(database.postgresVersion().major());
+            out.putByte(database.valuesVersion().major());
+        } else if (database == null || database.postgresVersion() == PostgresVersion.DEFAULT) {
             out.putByte(VERSION);
         } else {
             out.putByte(WITH_POSTGRES_VERSION);
@@ -82,19 +91,23 @@ public final class DatabaseCodec {
     public static @Nullable DatabaseDescriptor read(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
-        if (version != VERSION && version != WITH_POSTGRES_VERSION) {
+        if (version < VERSION || version > WITH_VALUES_VERSION) {
             throw new CorruptBytes(
-                    "a database of version " + version + ", this release reads 1 and 2");
+                    "a database of version " + version + ", this release reads 1 to 3");
         }
         PostgresVersion presented =
                 version == VERSION ? PostgresVersion.DEFAULT : PostgresVersion.of(in.getByte());
-        if (presented == null) {
+        ValuesVersion computed =
+                version == WITH_VALUES_VERSION
+                        ? ValuesVersion.of(in.getByte())
+                        : ValuesVersion.DEFAULT;
+        if (presented == null || computed == null) {
             throw new CorruptBytes("a database with an unknown version of PostgreSQL");
         }
         if (!in.getBoolean()) {
             return null;
         }
-        DatabaseDescriptor head = HEAD.read(in).with(presented);
+        DatabaseDescriptor head = HEAD.read(in).with(presented).with(computed);
         return in.remaining() == 0
                 ? head
                 : RecordCopy.of(head)

@@ -5,6 +5,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
@@ -34,12 +36,15 @@ public final class Collations {
                     byCodePoint(12_340, "ucs_basic", "C"),
                     byCodePoint(12_341, "C.utf8", "C.utf8"));
 
+    private static final long UNICODE_FAST_OID = 6411;
+    private static final Pattern C_UTF8 = Pattern.compile("(?i)C\\.utf-?8");
+
     /// Those that PostgreSQL 16 to 18 added.
     private static final List<CollationDescriptor> OF_NEWER_POSTGRES =
             List.of(
                     byCodePoint(811, "pg_c_utf8", "C.utf8"),
                     new CollationDescriptor(963, Schema.PG_CATALOG, "unicode", true, "und"),
-                    byCodePoint(6411, "pg_unicode_fast", "C.utf8"));
+                    byCodePoint(UNICODE_FAST_OID, "pg_unicode_fast", "C.utf8"));
 
     private static final long FIRST_LIBC_OID = 14_000;
     private static final Pattern LIBC_NAME =
@@ -173,6 +178,26 @@ public final class Collations {
     public static @Nullable Collation effective(
             SqlType type, @Nullable Collation collation, Schema schema) {
         return Collation.effective(type, collation, schema.defaultLocale());
+    }
+
+    /// Returns the character classes of a collation that has the order of code points.
+    ///
+    /// @param collation null for the default
+    public static CharClasses codePointClasses(@Nullable Collation collation, Schema schema) {
+        if (!schema.has(Difference.BUILTIN_LOCALE_CLASSES)) {
+            return CharClasses.DEFAULT;
+        }
+        if (collation != null && collation.oid() == UNICODE_FAST_OID) {
+            return CharClasses.UNICODE_FAST;
+        }
+        String locale =
+                collation == null || collation.isDefault()
+                        ? schema.database().locale().name()
+                        : describe(collation, schema).locale();
+        // Most databases have the locale C, and each of their calls comes here.
+        return locale.length() > 1 && C_UTF8.matcher(locale).matches()
+                ? CharClasses.C_UTF8
+                : CharClasses.DEFAULT;
     }
 
     /// As [Collation#conflict], for two columns of a type in this database.

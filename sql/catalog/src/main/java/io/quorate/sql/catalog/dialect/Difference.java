@@ -1,7 +1,7 @@
 package io.quorate.sql.catalog.dialect;
 
-/// The behaviour that depends on a database's [PostgresVersion], each with the release of PostgreSQL that introduced it. Code
-/// asks for one of these, and never compares versions.
+/// The behaviour that depends on a database's [PostgresVersion] or [ValuesVersion], each with the release of PostgreSQL that
+/// introduced it. Code asks for one of these, and never compares versions.
 ///
 /// Syntax and functions that were errors before work in every database, and need no row. The columns of the system relations
 /// are listed by version in the files `*.relations`.
@@ -41,15 +41,56 @@ public enum Difference {
 
     /// The NOT NULL of a column is a constraint with a name, and a child cannot drop an inherited one.
     NAMED_NOT_NULL(18),
+
+    /// A `numeric` power with a whole exponent has 16 significant digits, instead of 16 decimal places.
+    SIGNIFICANT_POWERS(16, Follows.VALUES),
+
+    /// `date_trunc` with a named time zone is immutable.
+    IMMUTABLE_ZONED_TRUNC(16, Follows.VALUES),
+
+    /// JSON_VALUE, JSON_QUERY and JSON_EXISTS are immutable whatever type they return.
+    IMMUTABLE_JSON_SEARCHES(17, Follows.VALUES),
+
+    /// Regular expressions have Unicode's classes under the locales of the provider `builtin`.
+    BUILTIN_LOCALE_CLASSES(17, Follows.VALUES),
+
+    /// Text search has the Snowball algorithms of February 2025.
+    NEWER_STEMS(18, Follows.VALUES),
+
+    /// The abbreviations of the session's time zone come before the standard ones in input.
+    OWN_ZONE_ABBREVIATIONS(18, Follows.VALUES),
+
+    /// A cast of a JSON null to a number or boolean gives NULL.
+    JSON_NULL_CASTS(18, Follows.VALUES),
+
+    /// A line `\.` in the middle of CSV input is a row.
+    CSV_WITHOUT_END_MARKER(18, Follows.VALUES),
     ;
 
+    /// Which version of a database decides.
+    private enum Follows {
+        PRESENTED,
+        VALUES
+    }
+
     private final int since;
+    private final Follows follows;
 
     Difference(int since) {
+        this(since, Follows.PRESENTED);
+    }
+
+    Difference(int since, Follows follows) {
         this.since = since;
+        this.follows = follows;
     }
 
     int since() {
         return since;
+    }
+
+    /// Whether it follows the [ValuesVersion], and not the [PostgresVersion].
+    public boolean isOfValues() {
+        return follows == Follows.VALUES;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog.dialect;
 
+import io.quorate.common.check.Check;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,13 @@ public enum PostgresVersion {
     }
 
     public boolean has(Difference difference) {
+        Check.that(!difference.isOfValues(), "%s follows the presented version", difference);
         return major >= difference.since();
+    }
+
+    /// The values that a database of this version computes, unless it has kept or chosen others.
+    public ValuesVersion ownValues() {
+        return Check.present(ValuesVersion.of(major), "each version has values");
     }
 
     /// The read-only settings that report it.

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -53,6 +54,7 @@ public final class CatalogVersions {
 
     private void add(Catalog catalog) {
         for (DatabaseDescriptor database : catalog.databases()) {
+            addObject(database);
             database.embedded().forEach(this::addObject);
         }
         for (SchemaObjects objects : catalog.scopes().values()) {
@@ -62,6 +64,10 @@ public final class CatalogVersions {
 
     private void addObject(CatalogObject object) {
         switch (object) {
+            case DatabaseDescriptor database ->
+                    required.addIf(
+                            database.valuesVersion() != ValuesVersion.DEFAULT,
+                            ClusterFeature.NEWER_VALUES);
             case TableDescriptor table -> add(table);
             case ViewDescriptor view -> add(view);
             case TypeDescriptor type -> add(type);

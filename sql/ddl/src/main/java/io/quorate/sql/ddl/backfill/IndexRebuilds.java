@@ -129,12 +129,16 @@ public final class IndexRebuilds {
         if (table == null) {
             throw dropped(found.name());
         }
-        // Deferred checks, also those of referencing tables, would look into the old storage.
-        session.refusePending(table, "REINDEX");
-        for (Schema.Reference reference : session.changes().known().referencesTo(table)) {
-            session.refusePending(reference.table(), "REINDEX a table referenced by");
-        }
+        refusePending(table, "REINDEX", session);
         return table;
+    }
+
+    /// Throws 55006 if deferred checks, also those of referencing tables, would look into the table's old storage.
+    static void refusePending(TableDescriptor table, String command, DdlSession session) {
+        session.refusePending(table, command);
+        for (Schema.Reference reference : session.changes().known().referencesTo(table)) {
+            session.refusePending(reference.table(), command + " a table referenced by");
+        }
     }
 
     private static QuorateException dropped(String name) {

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
+import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.ddl.collation.LocaleOptions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -23,7 +24,12 @@ import org.jspecify.annotations.Nullable;
 /// The options of CREATE DATABASE and ALTER DATABASE. Every database is UTF8.
 final class DatabaseOptions {
     private static final Set<String> OF_ALTER =
-            Set.of("connection_limit", "allow_connections", "is_template", "postgres_version");
+            Set.of(
+                    "connection_limit",
+                    "allow_connections",
+                    "is_template",
+                    "postgres_version",
+                    ValuesVersion.OPTION);
     private static final Set<String> OF_CREATE_ONLY =
             Set.of(
                     "owner",
@@ -106,11 +112,31 @@ final class DatabaseOptions {
                         isTemplate == null ? database.isTemplate() : isTemplate.flag());
     }
 
+    boolean namesPostgresVersion() {
+        return options.containsKey("postgres_version");
+    }
+
+    /// Null unless the statement chooses a version of values.
+    @Nullable ValuesVersion valuesVersion() {
+        Option option = options.get(ValuesVersion.OPTION);
+        ValuesVersion version = option == null ? null : ValuesVersion.of(majorOf(option));
+        if (option != null && version == null) {
+            throw error(
+                            ErrorCode.INVALID_PARAMETER_VALUE,
+                            "invalid value for postgres_values: \"" + option.text() + "\"",
+                            option)
+                    .withHint("Valid values are 15, 16, 17 and 18.");
+        }
+        return version;
+    }
+
+    /// 0 for what is no number.
+    private static int majorOf(Option option) {
+        return option.text().matches("[0-9]{1,9}") ? Integer.parseInt(option.text()) : 0;
+    }
+
     private static PostgresVersion versionOf(Option option) {
-        PostgresVersion version =
-                option.text().matches("[0-9]{1,9}")
-                        ? PostgresVersion.of(Integer.parseInt(option.text()))
-                        : null;
+        PostgresVersion version = PostgresVersion.of(majorOf(option));
         if (version == null) {
             throw error(
                             ErrorCode.INVALID_PARAMETER_VALUE,

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.dependency.SystemRelationUses;
+import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
@@ -59,6 +60,7 @@ public final class Databases {
     /// @param setOwner gives the database of an oid to a role
     public void create(ObjectStatement.CreateDatabase statement, BiConsumer<Long, Name> setOwner) {
         DatabaseOptions options = new DatabaseOptions(statement.options(), true);
+        ValuesVersion chosen = options.valuesVersion();
         SchemaTransaction changes = session.changes();
         String name = statement.name().text();
         Catalog known = changes.known().catalog();
@@ -84,6 +86,15 @@ public final class Databases {
             setOwner.accept(database.oid(), owner);
         }
         copy.writeTo(database, session, sequences);
+        ValuesChange values = new ValuesChange(database.oid(), session);
+        // The copy may have another locale than its template.
+        values.recomputeFrom(template);
+        if (chosen != null) {
+            values.set(chosen);
+        } else if (options.namesPostgresVersion()
+                || catalog.objects(template.oid()).tables().isEmpty()) {
+            values.followPresentedVersion();
+        }
     }
 
     public void alter(ObjectStatement.AlterDatabase statement) {
@@ -96,6 +107,13 @@ public final class Databases {
         }
         requirePortable(database);
         session.changes().put(database);
+        ValuesVersion chosen = options.valuesVersion();
+        ValuesChange values = new ValuesChange(database.oid(), session);
+        if (chosen != null) {
+            values.set(chosen);
+        } else if (options.namesPostgresVersion()) {
+            values.followPresentedVersion();
+        }
     }
 
     /// Throws unless the objects of a database keep their meaning with this descriptor's version of PostgreSQL.

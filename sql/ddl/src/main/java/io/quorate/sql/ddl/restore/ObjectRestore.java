@@ -19,6 +19,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.ddl.backfill.Recomputation;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.backfill.StoredOids;
 import io.quorate.sql.ddl.restore.RestoreSet.Member;
@@ -155,6 +156,8 @@ public final class ObjectRestore {
         }
         foreignKeys.validate(own.tables().values(), numbers);
         own.tables().values().forEach(new StaleIndexes(past, numbers, session)::rebuildIn);
+        new Recomputation(past.database(), session)
+                .run(tables.values().stream().map(TableDescriptor::oid).toList());
     }
 
     /// The tables as they will return, still with their old ids, and the sequences that they own.

@@ -35,8 +35,13 @@ public final class TemporaryObjects {
     private final String namespace;
     private final Set<Long> written = new TreeSet<>();
     private final TemporaryQueries queries = new TemporaryQueries();
+    private final TemporaryIndexes indexes = new TemporaryIndexes();
     private volatile State committed = NOTHING;
     private volatile State current = NOTHING;
+
+    /// What [#inDatabase] has put aside.
+    private volatile State hidden = NOTHING;
+
     private @Nullable Picture picture;
 
     /// The last result of [#sharedIn], for which each statement asks many times.
@@ -68,7 +73,8 @@ public final class TemporaryObjects {
     /// What the keys of all rows begin with that the session may come back to. For any thread.
     public List<ByteSlice> rows() {
         List<ByteSlice> prefixes = new ArrayList<>();
-        for (State state : List.of(committed, current)) {
+        // A state may move between the last two fields meanwhile, in either direction.
+        for (State state : List.of(committed, current, hidden, current)) {
             for (TableDescriptor table : state.objects().tables().values()) {
                 prefixes.addAll(Keys.prefixesOf(table));
             }
@@ -117,11 +123,9 @@ public final class TemporaryObjects {
 
     /// Runs work as if the session were connected to another database, so that it can evaluate the definitions there.
     /// Its temporary objects are hidden meanwhile.
-    ///
-    /// @param other one that the session's transaction has created
     public void inDatabase(long other, Runnable work) {
         long own = database;
-        State hidden = current;
+        hidden = current;
         database = other;
         current = NOTHING;
         try {
@@ -129,6 +133,7 @@ public final class TemporaryObjects {
         } finally {
             database = own;
             current = hidden;
+            hidden = NOTHING;
         }
     }
 
@@ -145,11 +150,14 @@ public final class TemporaryObjects {
         }
         Picture last = picture;
         if (last == null || last.shared() != shared || last.objects() != objects) {
+            SchemaObjects marked =
+                    indexes.withOutdatedListed(
+                            objects, committed.objects(), shared.valuesVersionOf(database));
             last =
                     new Picture(
                             shared,
                             objects,
-                            queries.redirected(shared.schemaWith(database, objects), objects));
+                            queries.redirected(shared.schemaWith(database, marked), marked));
             picture = last;
         }
         return last.whole();
@@ -269,6 +277,7 @@ public final class TemporaryObjects {
         queries.retain(current.objects());
         if (current == NOTHING) {
             picture = null;
+            indexes.clear();
         }
         memory.force(committedBytes);
     }

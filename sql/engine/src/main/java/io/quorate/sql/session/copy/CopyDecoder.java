@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// field may span lines.
 public final class CopyDecoder implements CopyReader {
     private static final int EXCERPT_CHARACTERS = 100;
+    private static final String END_MARKER = "\\.";
     private static final long ONES = 0x0101_0101_0101_0101L;
     private static final long HIGH_BITS = ONES << 7;
 
@@ -37,16 +38,22 @@ public final class CopyDecoder implements CopyReader {
     /// Whether a line has ended with a line feed; a lone carriage return is an error then.
     private boolean hasLineFeeds;
 
+    /// Whether `\.` ends the data only if no line follows. Clients before PostgreSQL 18 send it last.
+    private final boolean readsPastMarker;
+
     private boolean ended;
     private long lineNumber;
 
     /// @param table its name, for errors
+    /// @param isMarkerCsvData whether a line `\.` in the middle of CSV is a row
     /// @param rows is given one field per column, null for NULL
     public CopyDecoder(
             CopyOptions options,
             String table,
             List<String> columns,
+            boolean isMarkerCsvData,
             Consumer<List<@Nullable String>> rows) {
+        readsPastMarker = options.csv() && isMarkerCsvData;
         this.options = options;
         this.columns = columns;
         this.rows = rows;
@@ -203,6 +210,14 @@ public final class CopyDecoder implements CopyReader {
     }
 
     private void endLine(ByteSlice bytes) {
+        if (ended && readsPastMarker) {
+            ended = false;
+            try {
+                row(fields.split(END_MARKER));
+            } catch (QuorateException error) {
+                throw located(error, place() + ": " + excerpt(END_MARKER));
+            }
+        }
         lineNumber++;
         if (ended) {
             return;
@@ -221,7 +236,7 @@ public final class CopyDecoder implements CopyReader {
                 if (options.matchHeader()) {
                     checkHeader(split(text, options.delimiter()));
                 }
-            } else if (text.equals("\\.")) {
+            } else if (text.equals(END_MARKER)) {
                 ended = true;
             } else {
                 row(columns.isEmpty() && text.isEmpty() ? List.of() : fields.split(text));

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
@@ -134,7 +135,12 @@ final class CopyIn implements CopyInSink {
         decoder =
                 options.binary()
                         ? new BinaryCopyDecoder(columns.size(), this::binaryRow)
-                        : new CopyDecoder(options, table.name(), target.names(), this::textRow);
+                        : new CopyDecoder(
+                                options,
+                                table.name(),
+                                target.names(),
+                                schema.has(Difference.CSV_WITHOUT_END_MARKER),
+                                this::textRow);
     }
 
     private static ExecutionContext begin(StatementContext statement, @Nullable Object[] values) {

@@ -2,13 +2,16 @@ package io.quorate.sql.session.routine;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.textanalysis.Configurations;
 import io.quorate.sql.nested.TriggerCall;
+import io.quorate.sql.textsearch.BuiltIns;
 import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.textsearch.Vectorizer;
 import io.quorate.sql.type.SqlType;
@@ -27,10 +30,12 @@ public final class TsVectorTrigger {
 
     private final TriggerCall call;
     private final CallContext context;
+    private final boolean hasNewerStems;
     private final List<ColumnDescriptor> columns;
     private final List<TypedDatum> row = new ArrayList<>();
 
-    public TsVectorTrigger(TriggerCall call, CallContext context) {
+    public TsVectorTrigger(TriggerCall call, CallContext context, Schema schema) {
+        hasNewerStems = schema.has(Difference.NEWER_STEMS);
         this.call = call;
         this.context = context;
         columns = call.table().visibleColumns();
@@ -66,7 +71,10 @@ public final class TsVectorTrigger {
             }
         }
         if (isStale) {
-            Vectorizer vectorizer = new Vectorizer(configuration, context::notice);
+            Vectorizer vectorizer =
+                    new Vectorizer(
+                            hasNewerStems ? BuiltIns.withNewerStems(configuration) : configuration,
+                            context::notice);
             texts.forEach(vectorizer::add);
             row.set(
                     target,

@@ -134,7 +134,7 @@ record StatementCalls(
             return switch (builtIn) {
                 case SUPPRESS_REDUNDANT_UPDATES_TRIGGER -> RedundantUpdates.suppress(call);
                 case TSVECTOR_UPDATE_TRIGGER, TSVECTOR_UPDATE_TRIGGER_COLUMN ->
-                        new TsVectorTrigger(call, this).fire(builtIn);
+                        new TsVectorTrigger(call, this, schema).fire(builtIn);
             };
         }
         return functions.triggers().fire(call, schema, this);

@@ -3,6 +3,7 @@ package io.quorate.sql.session.setting;
 import io.quorate.common.check.Check;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.type.ObjectNames;
@@ -113,6 +114,9 @@ public final class DerivedSettings {
                 read().plain()
                         .withTransactionMicros(micros)
                         .withNames(names.apply(schema, searchPath(schema)));
+        if (schema.has(Difference.OWN_ZONE_ABBREVIATIONS)) {
+            format = format.preferringOwnAbbreviations();
+        }
         made = new Made(version, schema, format);
         return format;
     }
@@ -178,6 +182,7 @@ public final class DerivedSettings {
                 require("bytea_output").equals("hex"),
                 0,
                 ObjectNames.NONE,
-                positions);
+                positions,
+                false);
     }
 }

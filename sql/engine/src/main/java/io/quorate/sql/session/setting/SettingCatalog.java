@@ -184,6 +184,7 @@ final class SettingCatalog {
         readOnly("server_encoding", "UTF8");
         readOnly("server_version", "15.0");
         readOnly("server_version_num", "150000");
+        readOnly("postgres_values", "15");
         // Consumers of logical replication read these before they start.
         readOnly("data_directory_mode", "0700");
         readOnly("max_replication_slots", Integer.toString(SlotStore.SLOTS_MAX));

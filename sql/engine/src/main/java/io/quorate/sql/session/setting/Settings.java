@@ -8,6 +8,7 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
+import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.internal.login.HostRules;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.textsearch.Configuration;
@@ -105,6 +106,8 @@ public final class Settings {
     private Function<String, StoredSettings.@Nullable Value> ofCluster = _ -> null;
     private Supplier<PostgresVersion> ofDatabase = () -> PostgresVersion.DEFAULT;
     private PostgresVersion postgresVersion = PostgresVersion.DEFAULT;
+    private Supplier<ValuesVersion> valuesOfDatabase = () -> ValuesVersion.DEFAULT;
+    private ValuesVersion valuesVersion = ValuesVersion.DEFAULT;
     private final Reservation memory;
 
     /// Of custom names, and of values beyond the defaults.
@@ -219,9 +222,11 @@ public final class Settings {
         ofCluster = source;
     }
 
-    /// Gives the version that the database presents itself as, which may change during the session.
-    public void readPostgresVersionFrom(Supplier<PostgresVersion> source) {
-        ofDatabase = source;
+    /// Gives the versions that the database presents and computes, which may change during the session.
+    public void readPostgresVersionsFrom(
+            Supplier<PostgresVersion> presented, Supplier<ValuesVersion> computed) {
+        ofDatabase = presented;
+        valuesOfDatabase = computed;
         followPostgresVersion();
     }
 
@@ -230,6 +235,11 @@ public final class Settings {
         if (current != postgresVersion) {
             postgresVersion = current;
             current.settings().forEach(this::replaceReadOnly);
+        }
+        ValuesVersion computed = valuesOfDatabase.get();
+        if (computed != valuesVersion) {
+            valuesVersion = computed;
+            replaceReadOnly(ValuesVersion.OPTION, Integer.toString(computed.major()));
         }
     }
 
@@ -381,7 +391,7 @@ public final class Settings {
     /// The value as SHOW prints it; null where there is no such setting.
     public @Nullable String get(String name) {
         String key = key(name);
-        if (key.startsWith("server_version")) {
+        if (key.startsWith("server_version") || key.equals(ValuesVersion.OPTION)) {
             followPostgresVersion();
         } else if (key.equals(IN_HOT_STANDBY)) {
             followStandby();

@@ -45,6 +45,15 @@ class CopyDecoderTest {
                 .containsExactly(List.of("a\nb"), List.of("d"));
     }
 
+    @Test
+    void aMarkerInTheMiddleOfCsvCanBeARow() {
+        List<ByteSlice> input = List.of(ByteSlice.utf8("a\n\\.\n\\.\nb\n\\.\n"));
+        assertThat(decode(true, true, input))
+                .containsExactly(List.of("a"), List.of("\\."), List.of("\\."), List.of("b"));
+        assertThat(decode(true, false, input)).containsExactly(List.of("a"));
+        assertThat(decode(false, true, input)).containsExactly(List.of("a"));
+    }
+
     private static String text(Random random) {
         StringBuilder text = new StringBuilder();
         for (int i = random.nextInt(30); i > 0; i--) {
@@ -59,6 +68,11 @@ class CopyDecoderTest {
     }
 
     private static List<List<@Nullable String>> decode(boolean csv, List<ByteSlice> pieces) {
+        return decode(csv, false, pieces);
+    }
+
+    private static List<List<@Nullable String>> decode(
+            boolean csv, boolean isMarkerCsvData, List<ByteSlice> pieces) {
         List<List<@Nullable String>> rows = new ArrayList<>();
         CopyOptions options =
                 CopyOptions.of(
@@ -66,7 +80,8 @@ class CopyDecoderTest {
                                 new Option(
                                         "format", new Option.Value.Text(csv ? "csv" : "text"), 0)),
                         true);
-        CopyDecoder decoder = new CopyDecoder(options, "t", List.of("a"), rows::add);
+        CopyDecoder decoder =
+                new CopyDecoder(options, "t", List.of("a"), isMarkerCsvData, rows::add);
         try {
             pieces.forEach(decoder::data);
             decoder.finish();

@@ -1,13 +1,10 @@
 package io.quorate.sql.function.collation;
 
-import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
-import org.jspecify.annotations.Nullable;
 
 /// The variants of the regular-expression and JSON path functions and operators that have the character classes of a
 /// locale. A variant has an oid of its own, so no plan, index or other node takes it for the original.
@@ -16,6 +13,8 @@ public final class UnicodePatterns {
     private static final int UNICODE_OFFSET = -1_500_000_000;
 
     private static final int GLIBC_OFFSET = -1_600_000_000;
+    private static final int C_UTF8_OFFSET = -1_700_000_000;
+    private static final int UNICODE_FAST_OFFSET = -1_800_000_000;
 
     private static final int BUILT_IN_OIDS = 16_384;
 
@@ -37,21 +36,19 @@ public final class UnicodePatterns {
         return classesOf(oid) != CharClasses.DEFAULT;
     }
 
-    /// @param locale null for the order of code points
-    public static CharClasses classesOf(@Nullable IcuLocale locale) {
-        if (locale == null) {
-            return CharClasses.DEFAULT;
-        }
+    public static CharClasses classesOf(IcuLocale locale) {
         return locale.followsGlibc() ? CharClasses.GLIBC : CharClasses.UNICODE;
     }
 
     public static CharClasses classesOf(int oid) {
-        if (oid > GLIBC_OFFSET && oid < GLIBC_OFFSET + BUILT_IN_OIDS) {
-            return CharClasses.GLIBC;
+        if (oid < 0) {
+            for (CharClasses classes : CharClasses.values()) {
+                if (oid > offsetOf(classes) && oid < offsetOf(classes) + BUILT_IN_OIDS) {
+                    return classes;
+                }
+            }
         }
-        return oid > UNICODE_OFFSET && oid < UNICODE_OFFSET + BUILT_IN_OIDS
-                ? CharClasses.UNICODE
-                : CharClasses.DEFAULT;
+        return CharClasses.DEFAULT;
     }
 
     public static int variantOid(int original, CharClasses classes) {
@@ -63,6 +60,8 @@ public final class UnicodePatterns {
             case DEFAULT -> 0;
             case UNICODE -> UNICODE_OFFSET;
             case GLIBC -> GLIBC_OFFSET;
+            case C_UTF8 -> C_UTF8_OFFSET;
+            case UNICODE_FAST -> UNICODE_FAST_OFFSET;
         };
     }
 
@@ -72,15 +71,6 @@ public final class UnicodePatterns {
     }
 
     public static SqlFunction variant(SqlFunction function, CharClasses classes) {
-        // All locales of a kind have the same classes.
-        Collation root =
-                new Collation(
-                        0,
-                        new IcuLocale(
-                                "und",
-                                classes == CharClasses.GLIBC
-                                        ? IcuLocale.Kind.GLIBC
-                                        : IcuLocale.Kind.DETERMINISTIC));
         return new SqlFunction(
                 variantOid(function.oid(), classes),
                 function.name(),
@@ -91,11 +81,7 @@ public final class UnicodePatterns {
                 function.volatility(),
                 function.returnsSet(),
                 function.parameters(),
-                call ->
-                        function.binding()
-                                .bind(
-                                        new Signature(
-                                                call.argumentTypes(), call.resultType(), root)));
+                call -> function.binding().bind(call.with(classes)));
     }
 
     public static SqlOperator variant(SqlOperator operator, CharClasses classes) {

@@ -127,7 +127,7 @@ public final class DateTimeFunctions {
                 "make_timestamptz", (c, a) -> DateTimes.toUtc(makeTimestamp(a), c.format().zone()));
         registry.function(
                 "make_timestamptz_at_timezone",
-                (c, a) -> Zones.parseWritten(textAt(a, 6)).toUtc(makeTimestamp(a)));
+                (c, a) -> Zones.parseWritten(textAt(a, 6), c.format()).toUtc(makeTimestamp(a)));
         registry.function("make_interval", (c, a) -> makeInterval(a));
         registry.function("float8_timestamptz", (c, a) -> ofEpoch(doubleAt(a, 0)));
     }

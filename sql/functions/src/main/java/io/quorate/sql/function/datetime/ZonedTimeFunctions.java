@@ -41,7 +41,7 @@ public final class ZonedTimeFunctions {
                         timeAt(a, 1)
                                 .at(
                                         (int)
-                                                Zones.parse(textAt(a, 0))
+                                                Zones.parse(textAt(a, 0), c.format())
                                                         .offsetSeconds(c.transactionMicros())));
         registry.function(
                 "timetz_izone",

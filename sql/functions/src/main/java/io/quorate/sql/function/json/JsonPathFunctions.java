@@ -8,13 +8,11 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.Implementation;
-import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.path.JsonPath;
 import io.quorate.sql.pattern.ParsedDateTime;
 import io.quorate.sql.regex.CharClasses;
-import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
 import java.util.List;
@@ -69,8 +67,7 @@ public final class JsonPathFunctions {
         registry.binding(
                 name,
                 call -> {
-                    CharClasses classes =
-                            UnicodePatterns.classesOf(Collation.localeOf(call.collation()));
+                    CharClasses classes = call.classes();
                     return classes == CharClasses.DEFAULT
                             ? body
                             : (context, given) -> {

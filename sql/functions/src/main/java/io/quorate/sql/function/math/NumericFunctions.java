@@ -33,7 +33,14 @@ public final class NumericFunctions {
         binary(registry, "numeric_div", Numeric::divide);
         binary(registry, "numeric_mod", Numeric::remainder);
         binary(registry, "numeric_div_trunc", Numeric::divideToInteger);
-        binary(registry, "numeric_power", NumericMath::power);
+        registry.binding(
+                "numeric_power",
+                call ->
+                        call.isRevised()
+                                ? (_, a) ->
+                                        NumericMath.significantPower(
+                                                numericAt(a, 0), numericAt(a, 1))
+                                : (_, a) -> NumericMath.power(numericAt(a, 0), numericAt(a, 1)));
         binary(registry, "numeric_log", NumericMath::log);
         binary(registry, "numeric_gcd", NumericFunctions::greatestCommonDivisor);
         binary(registry, "numeric_lcm", NumericFunctions::leastCommonMultiple);

@@ -1,10 +1,8 @@
 package io.quorate.sql.function.regex;
 
 import io.quorate.sql.function.Signature;
-import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.regex.Regex;
-import io.quorate.sql.type.collation.Collation;
 import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +24,7 @@ final class PatternCache {
     private final CharClasses classes;
 
     PatternCache(Signature call) {
-        classes = UnicodePatterns.classesOf(Collation.localeOf(call.collation()));
+        classes = call.classes();
     }
 
     Regex of(String pattern, String flags) {

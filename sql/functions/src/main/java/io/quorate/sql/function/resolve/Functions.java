@@ -8,6 +8,7 @@ import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedRoutine;
 import io.quorate.sql.function.ResolvedWindow;
+import io.quorate.sql.function.Revisions;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
@@ -173,10 +174,12 @@ public final class Functions {
         CollationFunction hidden = CollationFunction.byOid(oid);
         Routine found =
                 hidden == null
-                        ? byOid.get(UnicodePatterns.originalOid(oid))
+                        ? byOid.get(Revisions.originalOid(UnicodePatterns.originalOid(oid)))
                         : hidden.declared(argumentTypes, resultType);
         if (UnicodePatterns.isVariant(oid) && found instanceof SqlFunction original) {
             found = UnicodePatterns.variant(original, UnicodePatterns.classesOf(oid));
+        } else if (Revisions.isVariant(oid) && found instanceof SqlFunction original) {
+            found = Revisions.variant(original);
         }
         return found instanceof SqlFunction function && !function.variadic()
                 ? new ResolvedFunction(

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.ResolvedOperator;
+import io.quorate.sql.function.Revisions;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Candidates.Candidate;
@@ -126,9 +127,11 @@ public final class Operators {
     /// As [Functions#bound].
     public @Nullable ResolvedOperator bound(
             int oid, List<SqlType> argumentTypes, SqlType resultType) {
-        SqlOperator operator = byOid.get(UnicodePatterns.originalOid(oid));
+        SqlOperator operator = byOid.get(Revisions.originalOid(UnicodePatterns.originalOid(oid)));
         if (operator != null && UnicodePatterns.isVariant(oid)) {
             operator = UnicodePatterns.variant(operator, UnicodePatterns.classesOf(oid));
+        } else if (operator != null && Revisions.isVariant(oid)) {
+            operator = Revisions.variant(operator);
         }
         return operator == null
                 ? null

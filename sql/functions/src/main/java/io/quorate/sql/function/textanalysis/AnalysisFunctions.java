@@ -9,6 +9,7 @@ import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonPiece;
 import io.quorate.sql.textsearch.Analyzer;
+import io.quorate.sql.textsearch.BuiltIns;
 import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.textsearch.QuerySyntax;
 import io.quorate.sql.textsearch.Vectorizer;
@@ -75,14 +76,18 @@ public final class AnalysisFunctions {
     private static void configured(Registry registry, String name, Configured function) {
         registry.binding(
                 name,
-                signature ->
-                        signature.argumentTypes().stream().anyMatch(SqlType.REGCONFIG::sameTypeAs)
-                                ? (c, a) ->
-                                        function.call(
-                                                c,
-                                                Configurations.byOid(c, longAt(a, 0)),
-                                                Arrays.copyOfRange(a, 1, a.length))
-                                : (c, a) -> function.call(c, Configurations.current(c), a));
+                signature -> {
+                    UnaryOperator<Configuration> stems =
+                            signature.isRevised() ? BuiltIns::withNewerStems : same -> same;
+                    return signature.argumentTypes().stream()
+                                    .anyMatch(SqlType.REGCONFIG::sameTypeAs)
+                            ? (c, a) ->
+                                    function.call(
+                                            c,
+                                            stems.apply(Configurations.byOid(c, longAt(a, 0))),
+                                            Arrays.copyOfRange(a, 1, a.length))
+                            : (c, a) -> function.call(c, stems.apply(Configurations.current(c)), a);
+                });
     }
 
     private static TsVector vector(CallContext context, Configuration configuration, String text) {

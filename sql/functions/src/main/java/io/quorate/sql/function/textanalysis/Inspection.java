@@ -48,7 +48,15 @@ final class Inspection {
                 });
         registry.function(
                 "unaccent_dict", (c, a) -> firstLexeme(dictionary(longAt(a, 0)), textAt(a, 1)));
-        registry.function("ts_lexize", (c, a) -> lexemes(dictionary(longAt(a, 0)), textAt(a, 1)));
+        registry.binding(
+                "ts_lexize",
+                call ->
+                        (_, a) -> {
+                            Dictionary named = dictionary(longAt(a, 0));
+                            return lexemes(
+                                    call.isRevised() ? named.withNewerStems() : named,
+                                    textAt(a, 1));
+                        });
     }
 
     /// Each dictionary is shown the token itself, also after a filter.

@@ -3,9 +3,9 @@ package io.quorate.sql.type.cast;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.Coercion;
-import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.datetime.DateTimes;
+import io.quorate.sql.type.datetime.Zones;
 import io.quorate.sql.type.zone.Zone;
 import java.time.ZoneOffset;
 import java.util.Objects;
@@ -15,7 +15,17 @@ import org.jspecify.annotations.Nullable;
 public record TypedLiteral(Object text, Coercion coercion, @Nullable Object value) {
     /// Whether its value depends on neither the clock nor a setting. It is read with each order of dates, under different
     /// zones, times and interval styles.
-    public boolean isFixed(ObjectNames names) {
+    ///
+    /// @param format with which it was read
+    public boolean isFixed(SessionFormat format) {
+        // Only a literal that has become a number or a structure can hold a time.
+        if (format.prefersOwnAbbreviations()
+                && coercion.dependsOnSession()
+                && !(value instanceof String)
+                && text instanceof String written
+                && Zones.hasAbbreviation(written)) {
+            return false;
+        }
         int step = 0;
         for (SessionFormat.DateOrder order : SessionFormat.DateOrder.values()) {
             SessionFormat probe =
@@ -29,7 +39,7 @@ public record TypedLiteral(Object text, Coercion coercion, @Nullable Object valu
                             1,
                             true,
                             step * 200L * DateTimes.MICROS_PER_DAY,
-                            names);
+                            format.names());
             if (!readsAlike(probe)) {
                 return false;
             }

@@ -293,7 +293,7 @@ public final class DateTimeParser {
     }
 
     private void readWord(int index, String name) {
-        NamedZone abbreviated = Zones.abbreviated(name);
+        NamedZone abbreviated = Zones.abbreviated(name, format);
         DateTimeWord word = DateTimeWord.find(name);
         if (abbreviated != null || word == null) {
             readZone(name, abbreviated);

@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.ResourceLines;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.zone.PosixZone;
 import io.quorate.sql.type.zone.Zone;
@@ -31,6 +32,8 @@ public final class Zones {
             Pattern.compile("([+-])(\\d{1,4}):?(\\d{1,2})?:?(\\d{1,2})?");
     private static final Pattern HOURS = Pattern.compile("[+-]?(?:\\d+(?:\\.\\d*)?|\\.\\d+)");
 
+    private static final Pattern WORD = Pattern.compile("[A-Za-z]{2,}");
+
     /// The names that tzdb has for older systems and the JDK only by request.
     private static final Map<String, String> OLD_NAMES =
             Map.of(
@@ -47,12 +50,18 @@ public final class Zones {
 
     /// What AT TIME ZONE names: an abbreviation before anything else. 22023 where there is no such zone.
     public static NamedZone parse(String name) {
-        NamedZone abbreviated = abbreviated(name);
+        NamedZone abbreviated = ABBREVIATIONS.get(name);
         return abbreviated == null ? NamedZone.ofFullName(ofName(name)) : abbreviated;
     }
 
-    /// As [#parse], but an offset is meant as timestamps write it: `+3` is three hours east.
-    public static NamedZone parseWritten(String name) {
+    /// As [#parse(String)], for a function that may depend on the session's time zone.
+    public static NamedZone parse(String name, SessionFormat format) {
+        NamedZone abbreviated = abbreviated(name, format);
+        return abbreviated == null ? NamedZone.ofFullName(ofName(name)) : abbreviated;
+    }
+
+    /// As [#parse(String, SessionFormat)], but an offset is meant as timestamps write it: `+3` is three hours east.
+    public static NamedZone parseWritten(String name, SessionFormat format) {
         if (!name.isEmpty() && Character.isDigit(name.charAt(0))) {
             throw TypeErrors.invalidParameter(
                             "invalid input syntax for type numeric time zone: \"" + name + "\"")
@@ -60,7 +69,7 @@ public final class Zones {
         }
         Matcher numeric = NUMERIC.matcher(name);
         if (!numeric.matches()) {
-            return parse(name);
+            return parse(name, format);
         }
         String first = numeric.group(2);
         boolean isJoined = first.length() > 2;
@@ -123,8 +132,19 @@ public final class Zones {
     }
 
     /// `PST`, `CEST`; null where it is none.
-    static @Nullable NamedZone abbreviated(String name) {
-        return ABBREVIATIONS.get(name);
+    static @Nullable NamedZone abbreviated(String name, SessionFormat format) {
+        NamedZone own =
+                format.prefersOwnAbbreviations()
+                        ? OwnAbbreviations.find(name, format.zone())
+                        : null;
+        return own != null ? own : ABBREVIATIONS.get(name);
+    }
+
+    /// Whether a text has a word that is a standard abbreviation.
+    public static boolean hasAbbreviation(String text) {
+        return WORD.matcher(text)
+                .results()
+                .anyMatch(word -> ABBREVIATIONS.containsKey(word.group()));
     }
 
     private static int number(@Nullable String digits) {

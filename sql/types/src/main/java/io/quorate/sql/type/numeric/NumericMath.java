@@ -82,6 +82,16 @@ public final class NumericMath {
 
     /// 2201F where the result is not a real number.
     public static Numeric power(Numeric base, Numeric exponent) {
+        return power(base, exponent, false);
+    }
+
+    /// As [#power(Numeric, Numeric)], but a whole exponent gets significant digits like any other, as
+    /// from PostgreSQL 16 on.
+    public static Numeric significantPower(Numeric base, Numeric exponent) {
+        return power(base, exponent, true);
+    }
+
+    private static Numeric power(Numeric base, Numeric exponent, boolean isSignificant) {
         if (base.equals(Numeric.ZERO) && exponent.signum() < 0) {
             throw invalidPower("zero raised to a negative power is undefined");
         }
@@ -97,7 +107,14 @@ public final class NumericMath {
         if (!base.isFinite() || !exponent.isFinite()) {
             size = limitOfPower(base.abs(), exponent);
         } else if (whole != null && whole.bitLength() < Integer.SIZE) {
-            size = integerPower(base.toBigDecimal().abs(), whole.intValue());
+            BigDecimal positive = base.toBigDecimal().abs();
+            int scale =
+                    isSignificant
+                            ? scaleFor(
+                                    magnitudeOfPower(positive, whole.intValue()),
+                                    Math.max(base.scale(), exponent.scale()))
+                            : scaleFor(0, base.scale());
+            size = integerPower(positive, whole.intValue(), scale);
         } else {
             size = realPower(base.toBigDecimal().abs(), exponent.toBigDecimal());
         }
@@ -119,8 +136,21 @@ public final class NumericMath {
         return base.isNaN() ? base : growth > 0 ? Numeric.POSITIVE_INFINITY : Numeric.ZERO;
     }
 
-    private static Numeric integerPower(BigDecimal base, int exponent) {
-        int scale = scaleFor(0, base.scale());
+    /// Estimates the power of ten of a power from the first 16 digits of its base.
+    private static int magnitudeOfPower(BigDecimal base, int exponent) {
+        if (base.signum() == 0) {
+            return 0;
+        }
+        // The same steps as PostgreSQL's give the same rounding next to a power of ten.
+        int weight = Numeric.weight(base);
+        int groups = Math.ceilDiv(base.stripTrailingZeros().scale(), 4) + weight + 1;
+        int dropped = 4 * (weight - Math.min(groups, 4) + 1);
+        double leading = base.movePointLeft(dropped).toBigInteger().doubleValue();
+        double magnitude = exponent * (StrictMath.log10(leading) + dropped);
+        return (int) Math.clamp(magnitude, -Numeric.INTEGER_DIGITS_MAX, Numeric.INTEGER_DIGITS_MAX);
+    }
+
+    private static Numeric integerPower(BigDecimal base, int exponent, int scale) {
         double magnitude = exponent == 0 ? 0 : exponent * FixedPoint.log10(base);
         if (magnitude > Numeric.INTEGER_DIGITS_MAX) {
             throw Numeric.overflow();

@@ -109,6 +109,16 @@ public final class PosixZone implements Zone {
         return summer == null;
     }
 
+    /// Returns the offset of the zone's clock with that name; null if it has none.
+    public @Nullable Integer offsetOfClock(String name) {
+        if (standard.name().equalsIgnoreCase(name)) {
+            return standard.offset();
+        }
+        return summer != null && summer.clock().name().equalsIgnoreCase(name)
+                ? summer.clock().offset()
+                : null;
+    }
+
     /// The latest change decides, which may belong to a neighboring year. Of two at once, summer time wins.
     private Clock clockAt(long utcSeconds) {
         if (summer == null) {

@@ -68,6 +68,7 @@ final class NewerSourceTest {
                     """);
             Subprocess.run(0, source.migrate("postgres", "shop", nodes, "start"));
             assertThat(Sql.longs(to, "SHOW server_version_num")).containsExactly(reported);
+            assertThat(Sql.longs(to, "SHOW postgres_values")).containsExactly(17L);
             for (String side : List.of(from, to)) {
                 Sql.execute(
                         side,

@@ -28,6 +28,7 @@ final class PostgresVersionBackupTest {
             target.client(() -> {
                 target.restore(directory, null);
                 assertThat(target.sql("SHOW server_version")).containsExactly("18.0");
+                assertThat(target.sql("SHOW postgres_values")).containsExactly("18");
                 assertThat(target.sql("SELECT conname FROM pg_constraint WHERE contype = 'n'"))
                         .containsExactlyInAnyOrder("has_k", "old_k_not_null");
                 return true;

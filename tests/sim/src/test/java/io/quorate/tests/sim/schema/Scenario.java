@@ -77,7 +77,7 @@ public final class Scenario implements AutoCloseable {
         return connect(gateway, QuorateSql.DATABASE);
     }
 
-    Connection connect(int gateway, String database) {
+    public Connection connect(int gateway, String database) {
         return connect(gateway, database, Client.LOCAL);
     }
 

@@ -1,0 +1,248 @@
+package io.quorate.sql.ddl.backfill;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Acls;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.bind.DefinitionBinder;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.dialect.ValuesVersion;
+import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.UnboundText;
+import io.quorate.sql.ddl.collation.IndexCollations;
+import io.quorate.sql.ddl.schema.DdlLock;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TextSearchTypes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Brings tables that were filled under another [ValuesVersion] into agreement with the session's
+/// database. It rebuilds their indexes, computes their stored columns again, and validates their
+/// checks and partition bounds, all in the session's transaction.
+///
+/// It needs no list of changed functions. An expression is affected if the binder makes something
+/// else of it under the former values, or if it calls a user's routine, whose body may do anything.
+public final class Recomputation {
+    private final DdlSession session;
+    private final SchemaTransaction changes;
+
+    /// The session's database with the rules under which the tables were filled.
+    private final Schema former;
+
+    /// What is affected in one table.
+    private record Work(
+            TableDescriptor table,
+            List<ColumnDescriptor> storedColumns,
+            List<IndexDescriptor> indexes,
+            List<CheckDescriptor> checks,
+            boolean hasPartitionKey) {
+        boolean isEmpty() {
+            return storedColumns.isEmpty() && indexes.isEmpty() && !validatesRows();
+        }
+
+        boolean validatesRows() {
+            return !checks.isEmpty() || hasPartitionKey;
+        }
+    }
+
+    /// @param source the database in which the tables were filled, as it was then
+    public Recomputation(DatabaseDescriptor source, DdlSession session) {
+        this.session = session;
+        changes = session.changes();
+        DatabaseDescriptor live = changes.known().database();
+        DatabaseDescriptor old = live.with(source.valuesVersion());
+        // Tables may move between the locales C and C.UTF-8, whose character classes can differ.
+        if (source.locale().locale() == null && live.locale().locale() == null) {
+            old = old.with(source.locale());
+        }
+        former =
+                changes.catalog()
+                        .with(old)
+                        .schemaWith(live.oid(), changes.temporary().mark().objects());
+    }
+
+    /// Names the columns whose lexemes an application has stored, if the stems differ between the
+    /// two versions. Nothing can compute those again.
+    public static List<String> columnsWithStems(
+            Collection<TableDescriptor> tables, ValuesVersion from, ValuesVersion to) {
+        List<String> names = new ArrayList<>();
+        if (from.has(Difference.NEWER_STEMS) != to.has(Difference.NEWER_STEMS)) {
+            for (TableDescriptor table : tables) {
+                for (ColumnDescriptor column : table.visibleColumns()) {
+                    if (!column.isGenerated() && holdsLexemes(column.type())) {
+                        names.add(table.schema() + "." + table.name() + "." + column.name());
+                    }
+                }
+            }
+        }
+        return names;
+    }
+
+    private static boolean holdsLexemes(@Nullable SqlType type) {
+        return type != null
+                && (type.sameTypeAs(TextSearchTypes.TSVECTOR)
+                        || type.sameTypeAs(TextSearchTypes.TSQUERY)
+                        || holdsLexemes(type.element())
+                        || type.fields().stream().anyMatch(field -> holdsLexemes(field.type())));
+    }
+
+    /// Locks the affected tables. Throws what their rows violate under the present values.
+    ///
+    /// @param oids of tables in the session's database
+    public void run(Collection<Long> oids) {
+        Schema live = changes.known();
+        ValuesVersion from = former.database().valuesVersion();
+        ValuesVersion to = live.database().valuesVersion();
+        if (from == to
+                && Collations.codePointClasses(null, former)
+                        == Collations.codePointClasses(null, live)) {
+            return;
+        }
+        List<TableDescriptor> tables =
+                oids.stream().map(this::current).filter(each -> !each.isPartitioned()).toList();
+        List<Work> affected =
+                tables.stream().map(this::workIn).filter(work -> !work.isEmpty()).toList();
+        affected.forEach(work -> requireRecomputable(work, live));
+        changes.lock(DdlLock.ALTER, affected.stream().map(Work::table).toList());
+        for (Work work : affected) {
+            session.actAs(Acls.owner(live, work.table().oid()), () -> carryOut(work));
+        }
+        for (String column : columnsWithStems(tables, from, to)) {
+            session.warn(
+                    "01000",
+                    "column %s may hold the stems of POSTGRES_VALUES %d, which searches can miss until you compute them again"
+                            .formatted(column, from.major()));
+        }
+    }
+
+    private Work workIn(TableDescriptor table) {
+        Cancellation.step();
+        List<ColumnDescriptor> computed =
+                table.columns().stream()
+                        .filter(each -> each.isGenerated() && isAffected(each.defaultSql(), table))
+                        .toList();
+        return new Work(
+                table,
+                computed.stream().filter(column -> !column.isHidden()).toList(),
+                table.secondary().stream()
+                        .filter(index ->
+                                computed.stream().anyMatch(column -> index.isAbout(column.id())))
+                        .toList(),
+                table.checks().stream()
+                        .filter(each -> each.validated() && isAffected(each.expressionSql(), table))
+                        .toList(),
+                Hierarchy.lineage(table, changes.known()).stream()
+                        .flatMap(each -> each.partitionKeys().stream())
+                        .anyMatch(key -> isAffected(key, table)));
+    }
+
+    /// Unbound text of an old release promises no result, and queries avoid its indexes.
+    private boolean isAffected(@Nullable String sql, TableDescriptor table) {
+        if (sql == null || UnboundText.isMarked(sql)) {
+            return false;
+        }
+        DefinitionBinder before = session.definitionsIn(former);
+        Expr now = session.definitions().bindKey(sql, table).value();
+        return Exprs.callsRoutine(now) || !now.equals(before.bindKey(sql, table).value());
+    }
+
+    private static void requireRecomputable(Work work, Schema live) {
+        TableDescriptor table = work.table();
+        // The later steps of a concurrent build would go on with the other values.
+        if (!table.secondary().stream().allMatch(IndexDescriptor::isValid)) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_IN_USE,
+                            "an index of table \"" + table.name() + "\" is being built or dropped")
+                    .withHint("Try again when that has finished.");
+        }
+        for (ColumnDescriptor column : work.storedColumns()) {
+            if (isInForeignKey(column, table, live)) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "cannot compute column \"%s\" of table \"%s\" again, because a foreign key uses it"
+                                        .formatted(column.name(), table.name()))
+                        .withHint("Drop the foreign key, and add it again afterwards.");
+            }
+        }
+    }
+
+    private static boolean isInForeignKey(
+            ColumnDescriptor column, TableDescriptor table, Schema live) {
+        for (TableDescriptor each : Hierarchy.lineage(table, live)) {
+            ColumnDescriptor same = each.column(column.name());
+            if (same != null
+                    && (each.foreignKeys().stream()
+                                    .anyMatch(key -> key.columnIds().contains(same.id()))
+                            || live.referencesTo(each).stream()
+                                    .anyMatch(to ->
+                                            to.key().referencedColumnIds().contains(same.id())))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void carryOut(Work work) {
+        TableDescriptor table = current(work.table().oid());
+        // The partitions of an earlier release share the keys of their table.
+        if (!work.storedColumns().isEmpty()
+                || (work.hasPartitionKey() && table.partitioning() != null)) {
+            rewrite(table);
+            return;
+        }
+        if (work.validatesRows()) {
+            TableDescriptor checked =
+                    table.withSecondary(List.of()).withoutUnusedColumns().withChecks(work.checks());
+            UnaryOperator<@Nullable Object[]> validation =
+                    session.conversion(table, checked, Map.of());
+            Backfill.forEachRow(
+                    table,
+                    changes,
+                    row -> {
+                        var _ = validation.apply(row);
+                    });
+        }
+        for (IndexDescriptor index : work.indexes()) {
+            announce("index \"" + index.name() + "\"");
+            IndexRebuilds.recompute(table.oid(), index, session);
+        }
+    }
+
+    /// A rewrite also builds all indexes, and validates all checks and bounds.
+    private void rewrite(TableDescriptor table) {
+        announce(session.described(table));
+        IndexRebuilds.refusePending(table, "rewrite", session);
+        List<IndexDescriptor> indexes =
+                table.secondary().stream()
+                        .map(index -> IndexCollations.withCurrentClasses(index, table, session))
+                        .toList();
+        TableRewrites.rewrite(table, table.withSecondary(indexes), Map.of(), session);
+    }
+
+    private void announce(String object) {
+        session.notice(
+                "00000",
+                "%s is rebuilt for the values of PostgreSQL %d"
+                        .formatted(object, changes.known().database().valuesVersion().major()));
+    }
+
+    private TableDescriptor current(long oid) {
+        return Check.present(changes.known().table(oid), "it is in the session's database");
+    }
+}

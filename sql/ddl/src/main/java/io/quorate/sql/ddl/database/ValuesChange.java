@@ -1,0 +1,93 @@
+package io.quorate.sql.ddl.database;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.dialect.ValuesVersion;
+import io.quorate.sql.ddl.backfill.Recomputation;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import java.util.List;
+import java.util.Set;
+
+/// Changes the [ValuesVersion] of a database.
+///
+/// The new version and the [recomputed][Recomputation] tables commit as one version of the catalog.
+/// So every statement finds the data that the functions of its schema compute. Concurrent DDL in
+/// the database conflicts with the change, and writers of the affected tables wait for it.
+///
+/// @param oid of the database, which need not be the session's
+record ValuesChange(long oid, DdlSession session) {
+    /// The classes of SQLSTATE that blame definitions or rows, and not the transaction or the cluster.
+    private static final Set<String> DATA_ERRORS = Set.of("0A", "22", "23", "2F", "42", "54", "P0");
+
+    /// Gives the database the values of the version that it presents, if no data stands in the way.
+    /// Otherwise it keeps its values and says so: changing only the presented version has always worked.
+    void followPresentedVersion() {
+        SchemaTransaction changes = session.changes();
+        ValuesVersion from = database().valuesVersion();
+        ValuesVersion to = database().postgresVersion().ownValues();
+        if (from == to) {
+            return;
+        }
+        if (!changes.allows(ClusterFeature.NEWER_VALUES)) {
+            session.notice(
+                    "00000",
+                    kept("others need cluster version " + ClusterFeature.NEWER_VALUES.since(), to));
+            return;
+        }
+        List<String> columns =
+                Recomputation.columnsWithStems(changes.catalog().schema(oid).tables(), from, to);
+        if (!columns.isEmpty()) {
+            session.warn("01000", kept("column " + columns.getFirst() + " holds their stems", to));
+            return;
+        }
+        SchemaTransaction.Mark mark = changes.mark();
+        try {
+            set(to);
+        } catch (QuorateException failure) {
+            if (failure.code() != ErrorCode.OBJECT_IN_USE
+                    && !DATA_ERRORS.contains(failure.sqlState().substring(0, 2))) {
+                throw failure;
+            }
+            changes.rollbackTo(mark);
+            session.warn("01000", kept("with others " + failure.message(), to));
+        }
+    }
+
+    /// Throws what the rows violate under these values.
+    void set(ValuesVersion version) {
+        DatabaseDescriptor before = database();
+        session.changes().put(before.with(version));
+        recomputeFrom(before);
+    }
+
+    /// Recomputes all tables, whose data was computed in a database with this descriptor.
+    void recomputeFrom(DatabaseDescriptor source) {
+        SchemaTransaction changes = session.changes();
+        Runnable work =
+                () ->
+                        new Recomputation(source, session)
+                                .run(List.copyOf(changes.known().objects().tables().keySet()));
+        if (oid == changes.temporary().database()) {
+            work.run();
+        } else {
+            changes.temporary().inDatabase(oid, work);
+        }
+    }
+
+    private String kept(String reason, ValuesVersion wanted) {
+        return "database \"%s\" keeps the values of PostgreSQL %d, because %s; ALTER DATABASE with POSTGRES_VALUES %d changes them"
+                .formatted(
+                        database().name(),
+                        database().valuesVersion().major(),
+                        reason,
+                        wanted.major());
+    }
+
+    private DatabaseDescriptor database() {
+        return Check.present(session.changes().catalog().database(oid), "it has just been stored");
+    }
+}
