@@ -205,6 +205,7 @@ final class SettingCatalog {
         readOnly("server_encoding", "UTF8", TEXT);
         readOnly("server_version", "15.0", TEXT);
         readOnly("server_version_num", "150000", versionNumbers());
+        readOnly("postgres_values", "15", NumberRule.count(15, 18));
         // Consumers of logical replication read these before they start.
         readOnly("data_directory_mode", "0700", NumberRule.count(0, 511));
         readOnly("max_replication_slots", Integer.toString(SlotStore.SLOTS_MAX), PROCESSES);
