@@ -26,6 +26,7 @@ public enum ClusterFeature {
     REPLICA_ZONES(6, "the parameter replica_zones"),
     CLUSTER_DEFAULTS(6, "a default of a session setting for the whole cluster"),
     STATEMENT_LOG(6, "\"log_statement\" for a role or database, or set to mod or all"),
+    EXTENSION_FUNCTIONS(6, "a change of an extension's function or of its privileges"),
     QUEUED_SESSIONS(6, "a list of the sessions that wait for memory"),
     NEW_KEYS(6, "a write that says that its key has no value"),
     LOCK_NEWS(

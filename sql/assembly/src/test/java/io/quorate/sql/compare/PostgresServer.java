@@ -53,6 +53,15 @@ public final class PostgresServer implements AutoCloseable {
         return server;
     }
 
+    /// Starts a server that has loaded libraries, and so has their settings.
+    static PostgresServer startPreloading(String libraries)
+            throws IOException, InterruptedException {
+        PostgresServer server = create(REFERENCE, "quorate");
+        server.furtherOptions = " -c shared_preload_libraries=" + libraries;
+        server.control("start");
+        return server;
+    }
+
     /// Starts a server that can install pg_cron in the database `postgres`. It needs Debian's
     /// PostgreSQL, which can take an extension from outside of its own folders.
     public static PostgresServer startWithCron() throws IOException, InterruptedException {

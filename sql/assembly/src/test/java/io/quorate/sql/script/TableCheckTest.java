@@ -77,6 +77,60 @@ final class TableCheckTest {
     }
 
     @Test
+    void amcheckReportsTheDamagedIndexOnly() {
+        Statements.run(session, "CREATE EXTENSION amcheck");
+        write(raw -> raw.delete(entry("t_u_key", "k99", "r", "w", "p", "u99", "d99", "K99").key()));
+        put(entry("covering", "gone", "r", "w", "other", "other", "d2", "K1"));
+        for (String function : List.of("bt_index_check", "bt_index_parent_check")) {
+            String call = "SELECT " + function + "('%s')";
+            assertThat(answer(call.formatted("t_u_key")))
+                    .contains("ERROR XX002", "lacks an entry", "(id)=(k99)");
+            assertThat(answer(call.formatted("covering"))).contains("ERROR XX002", "dangling");
+            assertThat(answer(call.formatted("t_d_key"))).doesNotContain("ERROR");
+            assertThat(answer(call.formatted("t_pkey"))).doesNotContain("ERROR");
+        }
+        assertThat(answer("SELECT count(*) FROM verify_heapam('t')")).isEqualTo("count\n0");
+        Statements.run(
+                session,
+                "REINDEX TABLE t; SELECT bt_index_check('t_u_key'), bt_index_check('covering')");
+    }
+
+    @Test
+    void amcheckListsDamagedRows() {
+        Statements.run(session, "CREATE EXTENSION amcheck");
+        Object[] row = {"x", null, "w", "p", "u", "d", "X"};
+        write(raw -> {
+            raw.put(rows().rowKey(new Object[] {"k1"}), ByteSlice.of(1, 4, 100));
+            raw.put(rows().rowKey(row), rows().rowValue(row));
+        });
+        assertThat(Statements.answer(session, "SELECT msg FROM verify_heapam('t')"))
+                .satisfiesExactly(
+                        heading -> assertThat(heading).isEqualTo("msg"),
+                        first -> assertThat(first).contains("cannot be decoded"),
+                        second -> assertThat(second).contains("\"required\"", "Row (id)=(x)"));
+        assertThat(answer("SELECT count(*) FROM verify_heapam('t', on_error_stop => true)"))
+                .isEqualTo("count\n1");
+        assertThat(answer("SELECT bt_index_check('t_pkey')")).contains("ERROR XX001");
+    }
+
+    @Test
+    void amcheckShowsValuesOnlyToReadersOfTheTable() {
+        Statements.run(
+                session,
+                "CREATE EXTENSION amcheck; CREATE ROLE ann; GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA public TO ann");
+        Statements.run(session, "SET ROLE ann");
+        write(raw -> raw.delete(entry("t_u_key", "k99", "r", "w", "p", "u99", "d99", "K99").key()));
+        assertThat(answer("SELECT bt_index_check('t_u_key')"))
+                .isEqualTo("ERROR XX002: index \"t_u_key\" of table \"t\" lacks an entry");
+        Object[] row = {"secret", null, "w", "p", "u", "d", "SECRET"};
+        write(raw -> raw.put(rows().rowKey(row), rows().rowValue(row)));
+        String heap = "SELECT msg FROM verify_heapam('t')";
+        assertThat(answer(heap)).isEqualTo("msg\ntable \"t\" has a damaged row");
+        Statements.run(session, "RESET ROLE; GRANT SELECT ON t TO ann; SET ROLE ann");
+        assertThat(answer(heap)).contains("(id)=(secret)");
+    }
+
+    @Test
     void findsDanglingEntries() {
         for (String id : List.of("gone", "k1")) {
             for (String index : List.of("t_u_key", "t_d_key", "covering")) {

@@ -144,6 +144,9 @@ public interface BodyRunner extends AutoCloseable {
     /// @param rowsMax a query stops after so many rows; 0 for all. A change always runs to its end
     Result run(BodyStatement statement, Variables variables, int rowsMax, RowSink sink);
 
+    /// Runs work that reads tables without SQL, in the place of a statement.
+    void runAsStatement(Runnable work);
+
     /// Begins a statement whose rows are read while others run. They do not see what those write. Throws 42P11 if it
     /// returns no rows.
     BodyRows open(BodyStatement statement, Variables variables);

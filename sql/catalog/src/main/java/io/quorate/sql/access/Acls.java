@@ -1,5 +1,6 @@
 package io.quorate.sql.access;
 
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -125,8 +126,16 @@ public final class Acls {
                 .orElse(0);
     }
 
+    /// Returns the grants of a function that only its owner may execute.
+    public static List<Grant> ofPrivateFunction(long owner) {
+        return List.of(grant(owner, owner, Kind.FUNCTION.rights()));
+    }
+
     /// Of the objects that a cluster begins with.
     private static @Nullable List<Grant> initial(Schema schema, long object) {
+        if (object == AvailableExtension.STATEMENTS_RESET_OID) {
+            return ofPrivateFunction(owner(schema, object));
+        }
         if (object == Schema.PUBLIC_OID) {
             long owner = owner(schema, object);
             return List.of(

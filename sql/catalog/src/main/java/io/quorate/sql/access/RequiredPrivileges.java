@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
@@ -218,6 +219,12 @@ public final class RequiredPrivileges {
             if (isLookedUp) {
                 namespaces.add(routine.schema());
             }
+        }
+
+        /// Requires EXECUTE on a function of an extension, whose schema needs no USAGE.
+        public void call(ExtensionFunction function) {
+            relations.put((long) function.oid(), Securable.of(function));
+            need(INVOKER, function.oid(), Right.EXECUTE, -1);
         }
 
         /// Requires USAGE of a schema in which the statement looks up a name.

@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,15 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                 routine.kind().noun(),
                 routine.schema(),
                 routine.name());
+    }
+
+    public static Securable of(ExtensionFunction function) {
+        return new Securable(
+                Kind.FUNCTION,
+                function.oid(),
+                function.kind().noun(),
+                function.namespace(),
+                function.routine().name());
     }
 
     public static Securable of(NamespaceDescriptor namespace) {
@@ -95,10 +105,22 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
     }
 
     private static List<Securable> all(Schema schema, Predicate<CatalogKind> isWanted) {
-        return withPartitions(
-                Stream.concat(schema.catalog().databases().stream(), schema.all().stream())
-                        .filter(each -> isWanted.test(each.catalogKind())),
-                schema);
+        List<Securable> all =
+                withPartitions(
+                        Stream.concat(schema.catalog().databases().stream(), schema.all().stream())
+                                .filter(each -> isWanted.test(each.catalogKind())),
+                        schema);
+        schema.database().extensions().forEach(each -> all.addAll(functionsOf(each, schema)));
+        return all;
+    }
+
+    /// Returns the built-in functions of an extension that have a stored owner or grants.
+    public static List<Securable> functionsOf(
+            DatabaseDescriptor.Extension extension, Schema schema) {
+        return ExtensionFunction.allOf(extension, schema).stream()
+                .filter(each -> schema.rights(each.oid()) != null)
+                .map(Securable::of)
+                .toList();
     }
 
     /// The objects that have owners and are not temporary, each table followed by its partitions in shared storage.

@@ -368,8 +368,10 @@ public final class StatementPrivileges {
             }
             case ObjectStatement.CreateExtension create -> {
                 String name = create.name().text();
+                AvailableExtension available = AvailableExtension.named(name);
                 if (schema.database().extension(name) == null
-                        && name.equals(AvailableExtension.PG_CRON.sqlName())
+                        && available != null
+                        && available.needsSuperuser()
                         && !principal.isSuperuser()) {
                     throw Principal.refusal(
                                     "permission denied to create extension \"" + name + "\"")

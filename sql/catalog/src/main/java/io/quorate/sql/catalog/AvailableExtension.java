@@ -1,12 +1,16 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.function.Routine;
+import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public enum AvailableExtension {
     /// Only so that dumps and migrations that name it run: functions and DO are not supported.
     PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language", Set.of()),
+    AMCHECK("amcheck", "1.3", "functions for verifying relation integrity", Set.of()),
     UUID_OSSP(
             "uuid-ossp",
             "1.1",
@@ -237,7 +242,16 @@ public enum AvailableExtension {
     private static final int VECTOR_OIDS = 14_400;
     private static final int OIDS_END = 14_700;
 
+    private static final int CITEXT_OIDS = 13_700;
+    private static final int CITEXT_OIDS_END = 13_800;
+
     public static final int UNACCENT_TEMPLATE_OID = 14_153;
+
+    /// `pg_stat_statements_reset(oid, oid, int8)`. Its privileges also count for the form without
+    /// arguments.
+    public static final int STATEMENTS_RESET_OID = 13_681;
+
+    public static final String STATEMENTS_RESET = "pg_stat_statements_reset";
 
     /// The built-in functions that `citext` overloads.
     private static final Set<String> CITEXT_OVERLOADS =
@@ -252,6 +266,10 @@ public enum AvailableExtension {
                     "replace",
                     "split_part",
                     "strpos",
+                    "texticlike",
+                    "texticnlike",
+                    "texticregexeq",
+                    "texticregexne",
                     "translate");
 
     /// The built-in aggregates that `vector` overloads.
@@ -261,6 +279,34 @@ public enum AvailableExtension {
             Stream.of(values())
                     .flatMap(each -> each.functions.stream().map(name -> Map.entry(name, each)))
                     .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+
+    /// Holds the extension of each built-in member function, by oid. It is loaded on first use.
+    private static final class Members {
+        static final Map<Long, AvailableExtension> BY_OID = load();
+
+        private static Map<Long, AvailableExtension> load() {
+            Map<Long, AvailableExtension> members = new TreeMap<>();
+            for (Routine routine : Functions.builtin().all()) {
+                AvailableExtension extension = extensionOf(routine);
+                if (extension != null) {
+                    members.put((long) routine.oid(), extension);
+                }
+            }
+            return Collections.unmodifiableMap(members);
+        }
+
+        private static @Nullable AvailableExtension extensionOf(Routine routine) {
+            int oid = routine.oid();
+            if (oid == STATEMENTS_RESET_OID) {
+                return PG_STAT_STATEMENTS;
+            }
+            if (oid >= CITEXT_OIDS && oid < CITEXT_OIDS_END) {
+                return CITEXT;
+            }
+            AvailableExtension owner = owning(oid);
+            return owner != null ? owner : neededBy(List.of(routine.name()));
+        }
+    }
 
     private final String sqlName;
     private final String version;
@@ -290,7 +336,39 @@ public enum AvailableExtension {
 
     /// Whether the members of the extension are not built in, but ordinary objects that a SQL script creates.
     public static boolean hasScript(String name) {
-        return name.equals(LO.sqlName) || name.equals(PG_CRON.sqlName);
+        return name.equals(LO.sqlName)
+                || name.equals(PG_CRON.sqlName)
+                || name.equals(AMCHECK.sqlName);
+    }
+
+    public boolean needsSuperuser() {
+        return this == AMCHECK || this == PG_CRON;
+    }
+
+    /// Names the member functions that PUBLIC may not execute when the extension is new.
+    public Set<String> privateFunctions() {
+        return switch (this) {
+            case AMCHECK -> Set.of("bt_index_check", "bt_index_parent_check", "verify_heapam");
+            case PG_CRON -> Set.of("alter_job", "schedule_in_database");
+            case PG_STAT_STATEMENTS -> Set.of(STATEMENTS_RESET);
+            default -> Set.of();
+        };
+    }
+
+    /// Returns the oids of the built-in functions and aggregates among its members, in order.
+    public List<Long> functionOids() {
+        return Members.BY_OID.entrySet().stream()
+                .filter(each -> each.getValue() == this)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /// Returns the installed extension that has a built-in function or aggregate as a member.
+    /// Returns null for every other oid.
+    public static DatabaseDescriptor.@Nullable Extension withFunction(
+            long oid, @Nullable DatabaseDescriptor database) {
+        AvailableExtension owner = Members.BY_OID.get(oid);
+        return owner == null || database == null ? null : database.extension(owner.sqlName);
     }
 
     /// Names the tables and sequences among its members whose contents `pg_dump` writes.
@@ -367,6 +445,9 @@ public enum AvailableExtension {
     public static @Nullable AvailableExtension overloading(List<String> name) {
         if (name.size() != 2 || name.getFirst().equals(Schema.PG_CATALOG)) {
             return null;
+        }
+        if (name.getLast().equals(STATEMENTS_RESET)) {
+            return PG_STAT_STATEMENTS;
         }
         if (VECTOR_OVERLOADS.contains(name.getLast())) {
             return VECTOR;

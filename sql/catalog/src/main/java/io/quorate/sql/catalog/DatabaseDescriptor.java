@@ -43,7 +43,7 @@ public record DatabaseDescriptor(
     public static final String DEFAULT_TEMPLATE = "template1";
 
     /// The procedural language that every PostgreSQL database has, and that dumps therefore name.
-    public static final Extension PLPGSQL = new Extension(13_564, "plpgsql", 11, List.of());
+    public static final Extension PLPGSQL = new Extension(13_564, "plpgsql", 11);
 
     /// The databases that exist until the catalog says otherwise.
     public static final List<DatabaseDescriptor> INITIAL =
@@ -55,22 +55,45 @@ public record DatabaseDescriptor(
 
     /// @param namespace the oid of the schema that holds its functions
     /// @param members the oids of the objects that its [script][AvailableExtension#hasScript] has created
-    public record Extension(long oid, String name, long namespace, List<Long> members)
+    /// @param altered the built-in member functions that ALTER FUNCTION has changed
+    public record Extension(
+            long oid,
+            String name,
+            long namespace,
+            List<Long> members,
+            List<AlteredFunction> altered)
             implements CatalogObject {
         public Extension {
             members = List.copyOf(members);
+            altered = List.copyOf(altered);
+        }
+
+        /// Makes a newly installed extension.
+        public Extension(long oid, String name, long namespace) {
+            this(oid, name, namespace, List.of(), List.of());
+        }
+
+        public Extension withAltered(List<AlteredFunction> functions) {
+            return new Extension(oid, name, namespace, members, functions);
         }
 
         public Extension withMembers(List<Long> oids) {
-            return new Extension(oid, name, namespace, oids);
+            return new Extension(oid, name, namespace, oids, altered);
         }
 
         @Override
         public Extension renumbered(IdMap ids) {
             return new Extension(
-                    ids.id(oid), name, ids.id(namespace), members.stream().map(ids::id).toList());
+                    ids.id(oid),
+                    name,
+                    ids.id(namespace),
+                    members.stream().map(ids::id).toList(),
+                    altered);
         }
     }
+
+    /// The attributes that a built-in function of an extension has in this database.
+    public record AlteredFunction(int function, RoutineDescriptor.Attributes attributes) {}
 
     public DatabaseDescriptor {
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));

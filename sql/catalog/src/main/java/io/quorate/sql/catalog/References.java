@@ -230,6 +230,9 @@ public final class References {
 
     private void ofExtension(DatabaseDescriptor.Extension extension) {
         on(extension.address(), CommentTarget.NAMESPACE, extension.namespace());
+        AvailableExtension.of(extension)
+                .functionOids()
+                .forEach(oid -> ofMember(address(CommentTarget.ROUTINE, oid), extension));
         for (SqlType type : ExtensionTypes.ALL) {
             if (ExtensionTypes.extensionOf(type).equals(extension.name())) {
                 ofMember(address(CommentTarget.TYPE, type.oid()), extension);

@@ -187,7 +187,7 @@ public record SchemaObjects(
 
     /// Removes the comments and rights that have lost their object since an earlier state, or were added without one.
     ///
-    /// @param database has the extensions, which can have rights too; null for temporary objects
+    /// @param database has the extensions, which can have rights, as can their functions; null for temporary objects
     public SchemaObjects withoutOrphans(
             SchemaObjects earlier, @Nullable DatabaseDescriptor database) {
         SchemaObjects kept = this;
@@ -196,7 +196,8 @@ public record SchemaObjects(
         }
         for (long orphan : orphanedRights(earlier)) {
             if (database == null
-                    || database.extensions().stream().noneMatch(each -> each.oid() == orphan)) {
+                    || (database.extensions().stream().noneMatch(each -> each.oid() == orphan)
+                            && AvailableExtension.withFunction(orphan, database) == null)) {
                 kept = kept.withoutRights(orphan);
             }
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.catalog.codec.ObjectFormat;
 import java.util.Base64;
+import java.util.List;
 import java.util.Random;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,26 @@ class ObjectFormatTest {
                             .toByteArray());
         }
         return checksum.getValue();
+    }
+
+    @Test
+    void theAlteredFunctionsOfExtensionsAreReadBack() {
+        RandomDescriptors samples = new RandomDescriptors(70_000, new Random(1));
+        for (int i = 0; i < 20; i++) {
+            DatabaseDescriptor.Extension extension =
+                    new DatabaseDescriptor.Extension(70_001, "unaccent", 70_002)
+                            .withAltered(
+                                    List.of(
+                                            samples.next(
+                                                    DatabaseDescriptor.AlteredFunction.class)));
+            ByteSlice written =
+                    ObjectFormat.encode(samples.next(DatabaseDescriptor.class).with(extension));
+            DatabaseDescriptor read =
+                    (DatabaseDescriptor)
+                            ObjectFormat.of(CatalogKind.DATABASE).reader().apply(written);
+            assertThat(read.extensions()).contains(extension);
+            assertThat(ObjectFormat.encode(read)).isEqualTo(written);
+        }
     }
 
     @Test

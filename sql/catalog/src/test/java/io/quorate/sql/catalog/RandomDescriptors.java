@@ -44,6 +44,10 @@ record RandomDescriptors(long id, Random random) {
     }
 
     private Object of(AnnotatedType type, String name, int depth) {
+        // Altered functions select another stored form, which has its own test.
+        if (name.equals("altered")) {
+            return List.of();
+        }
         if (type.isAnnotationPresent(Nullable.class)
                 && (depth > DEPTH_MAX || random.nextInt(3) == 0)) {
             return null;
@@ -107,7 +111,7 @@ record RandomDescriptors(long id, Random random) {
     private DatabaseDescriptor.Extension extension(DatabaseDescriptor.Extension drawn) {
         return drawn.members().isEmpty()
                 ? drawn
-                : new DatabaseDescriptor.Extension(id, "lo", id, drawn.members());
+                : new DatabaseDescriptor.Extension(id, "lo", id, drawn.members(), drawn.altered());
     }
 
     private SqlType sqlType() {

@@ -7,6 +7,7 @@ import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView.OpenCursor;
@@ -24,8 +25,12 @@ import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.explain.CallerMeter;
+import io.quorate.sql.routine.Language;
 import io.quorate.sql.session.body.SessionBodies;
+import io.quorate.sql.session.cron.CronFunctions;
 import io.quorate.sql.session.forward.RowStatements;
+import io.quorate.sql.session.integrity.AmcheckFunctions;
+import io.quorate.sql.session.integrity.TableChecker;
 import io.quorate.sql.session.largeobject.SessionLargeObjects;
 import io.quorate.sql.session.overload.SessionClaim;
 import io.quorate.sql.session.portal.Cursors;
@@ -186,7 +191,9 @@ final class SessionParts implements AutoCloseable {
                                 plans,
                                 session,
                                 memory));
-        SessionRoutines routines = new SessionRoutines(services.env(), session);
+        SessionRoutines routines =
+                new SessionRoutines(
+                        services.env(), session, libraries(services, session, this::runner));
         slots = new SessionSlots(services.feed(), services.coordination().locks(), session);
         functions =
                 new SessionFunctions(
@@ -228,6 +235,22 @@ final class SessionParts implements AutoCloseable {
                         workspaces,
                         cursors,
                         services.env().tasks());
+    }
+
+    /// Finds the implementations of the extensions' functions that have `LANGUAGE c`.
+    private static Function<RoutineDescriptor, Language> libraries(
+            Services services, SessionScope session, Supplier<StatementRunner> runner) {
+        Language cron = new CronFunctions(session);
+        Language amcheck =
+                new AmcheckFunctions(
+                        session,
+                        () ->
+                                new TableChecker(
+                                        session,
+                                        runner.get(),
+                                        services.planning().binder(),
+                                        services.planning().planner()));
+        return routine -> AmcheckFunctions.includes(routine) ? amcheck : cron;
     }
 
     /// Whether the session is a node's own, or a superuser's in one of Quorate's commands.

@@ -79,9 +79,14 @@ final class IndexCheck {
         return differingRow;
     }
 
+    /// As [#finish], but allows the duplicates of a deferrable constraint, whose check may be pending.
+    void finishEntries() {
+        checkCount(false);
+    }
+
     /// Called after the lookups for all rows.
     void finish() {
-        checkCount();
+        checkCount(index.isDistinct() && !index.unique());
         if (index.offers(Capability.NEAREST_SEARCH)) {
             try {
                 PartitionCheck.run(statement, table.table(), index);
@@ -91,8 +96,8 @@ final class IndexCheck {
         }
     }
 
-    private void checkCount() {
-        long entries = countEntries();
+    private void checkCount(boolean findsDuplicates) {
+        long entries = countEntries(findsDuplicates);
         if (entries == expectedEntries) {
             return;
         }
@@ -109,8 +114,7 @@ final class IndexCheck {
     }
 
     /// The index of a deferrable constraint can hold duplicates; they are adjacent.
-    private long countEntries() {
-        boolean mayHoldDuplicates = index.isDistinct() && !index.unique();
+    private long countEntries(boolean findsDuplicates) {
         long count = 0;
         ByteSlice previous = null;
         @Nullable Object @Nullable [] duplicated = null;
@@ -118,7 +122,7 @@ final class IndexCheck {
             for (KeyValue entry = cursor.next(); entry != null; entry = cursor.next()) {
                 Cancellation.step();
                 count++;
-                if (mayHoldDuplicates) {
+                if (findsDuplicates) {
                     @Nullable Object[] values = decode(entry.key(), entry.value());
                     ByteSlice current = uniqueKey(values);
                     if (current != null && current.equals(previous) && duplicated == null) {

@@ -21,6 +21,7 @@ import io.quorate.txn.internal.StatementAccess;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,63 @@ public final class TableCheck {
                         .toList();
         Lookups lookups = new Lookups(statement);
         BadRows bad = new BadRows();
+        scan(
+                rows,
+                row -> {
+                    if (bad.isEmpty()) {
+                        indexes.forEach(index -> index.expectEntry(row, lookups));
+                        foreignKeys.forEach(key -> key.expectReferenced(row, lookups));
+                    }
+                },
+                error -> {
+                    bad.add(error);
+                    return true;
+                });
+        bad.throwIfAny();
+        lookups.flush();
+        indexes.forEach(IndexCheck::finish);
+        table.exclusions().forEach(index -> checkExclusion(rows, index, revalidation));
+    }
+
+    /// Compares one index with the rows of its table. Throws XX002 at the first difference, and XX001
+    /// at a row that is wrong in itself. The primary index is the rows.
+    ///
+    /// @param revalidation as in [#run]
+    public void checkIndex(
+            TableDescriptor table,
+            IndexDescriptor index,
+            UnaryOperator<@Nullable Object[]> revalidation) {
+        CheckedRows rows = new CheckedRows(new TableRows(table), revalidation, format, schema);
+        List<IndexCheck> checks =
+                IndexRecords.withRecords(table, index.primary() ? List.of() : List.of(index))
+                        .stream()
+                        .map(each -> new IndexCheck(rows, each, statement))
+                        .toList();
+        Lookups lookups = new Lookups(statement);
+        scan(
+                rows,
+                row -> checks.forEach(check -> check.expectEntry(row, lookups)),
+                error -> {
+                    throw error;
+                });
+        lookups.flush();
+        checks.forEach(IndexCheck::finishEntries);
+    }
+
+    /// Finds the rows that are wrong in themselves.
+    ///
+    /// @param revalidation as in [#run]
+    /// @param report takes the error of each such row, and returns whether to go on
+    public void findBadRows(
+            TableDescriptor table,
+            UnaryOperator<@Nullable Object[]> revalidation,
+            Predicate<QuorateException> report) {
+        scan(new CheckedRows(new TableRows(table), revalidation, format, schema), _ -> {}, report);
+    }
+
+    private void scan(
+            CheckedRows rows, Consumer<CheckedRows.Row> good, Predicate<QuorateException> report) {
+        TableDescriptor table = rows.table();
         try (Transaction.RowCursor cursor =
                 statement.scan(Keys.ofIndex(table, table.primary()), false, 0)) {
             for (KeyValue stored = cursor.next(); stored != null; stored = cursor.next()) {
@@ -74,19 +132,14 @@ public final class TableCheck {
                     if (error.code() != ErrorCode.DATA_CORRUPTED) {
                         throw error;
                     }
-                    bad.add(error);
+                    if (!report.test(error)) {
+                        return;
+                    }
                     continue;
                 }
-                if (bad.isEmpty()) {
-                    indexes.forEach(index -> index.expectEntry(row, lookups));
-                    foreignKeys.forEach(key -> key.expectReferenced(row, lookups));
-                }
+                good.accept(row);
             }
         }
-        bad.throwIfAny();
-        lookups.flush();
-        indexes.forEach(IndexCheck::finish);
-        table.exclusions().forEach(index -> checkExclusion(rows, index, revalidation));
     }
 
     private void checkExclusion(

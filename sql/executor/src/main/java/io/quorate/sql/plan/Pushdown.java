@@ -3,6 +3,7 @@ package io.quorate.sql.plan;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.function.AlteredImplementation;
 import io.quorate.sql.function.SettingDependence;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
@@ -53,6 +54,8 @@ public final class Pushdown {
     private static boolean isPortable(Callee callee) {
         return SettingDependence.isPure(callee.oid(), callee.volatility())
                 && !callee.isUserDefined()
+                && (!(callee.implementation() instanceof AlteredImplementation altered)
+                        || altered.isPortable())
                 && !callee.returnsSet()
                 && isPortable(callee.resultType())
                 && callee.argumentTypes().stream().allMatch(Pushdown::isPortable);

@@ -91,6 +91,10 @@ public interface CallContext {
     /// Runs a user's routine, as [Implementation#call] does a built-in one.
     @Nullable Object callRoutine(int oid, Signature signature, @Nullable Object[] arguments);
 
+    /// Throws 42501 unless the session's role may execute this function of an extension. Work
+    /// without a session, such as constant folding, has no role to check.
+    default void requireExecute(int oid) {}
+
     /// Runs a query for a built-in function. It sees what the calling statement sees, and cannot write.
     ///
     /// @param columns the types that it must return

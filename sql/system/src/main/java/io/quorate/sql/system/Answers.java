@@ -94,11 +94,14 @@ record Answers(CatalogNames names, Definitions definitions) {
             case "col_description" ->
                     comment("pg_class", oid(arguments), (int) number(arguments, 1));
             case "pg_get_serial_sequence" -> serialSequence(text(arguments, 0), text(arguments, 1));
-            case "pg_get_function_result" -> names.routines().result(oid(arguments));
+            case "pg_get_function_result" ->
+                    names.routines().result(oid(arguments), names::signatureType);
             case "pg_get_function_arguments", "pg_get_function_identity_arguments" ->
                     names.routines()
                             .arguments(
-                                    oid(arguments), function.equals("pg_get_function_arguments"));
+                                    oid(arguments),
+                                    function.equals("pg_get_function_arguments"),
+                                    names::signatureType);
             case "pg_relation_is_updatable" ->
                     new Updatability(definitions, oid(arguments), (Boolean) present(arguments, 1))
                             .commands();

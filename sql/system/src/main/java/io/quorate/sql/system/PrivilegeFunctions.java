@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
@@ -180,6 +181,10 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
         RoutineDescriptor routine = schema.routine(oid);
         if (routine != null) {
             return on(who, Securable.of(routine), wanted);
+        }
+        ExtensionFunction member = ExtensionFunction.find(oid, schema);
+        if (member != null) {
+            return on(who, Securable.of(member), wanted);
         }
         return oid >= Oids.FIRST_ASSIGNED
                 ? null

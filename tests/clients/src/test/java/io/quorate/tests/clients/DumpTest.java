@@ -229,6 +229,45 @@ class DumpTest {
     }
 
     @Test
+    void thePrivilegesOfExtensionsFunctionsAreDumped(@TempDir Path folder)
+            throws IOException, InterruptedException {
+        String file = folder.resolve("dump.sql").toString();
+        String state =
+                """
+                SELECT oid::regprocedure, has_function_privilege('public', oid, 'EXECUTE'), has_function_privilege('pg_monitor', oid, 'EXECUTE')
+                FROM pg_proc WHERE proname IN ('akeys', 'each', 'bt_index_check', 'verify_heapam', 'unaccent', 'max', 'strpos')
+                AND pronamespace <> 'pg_catalog'::regnamespace ORDER BY oid::regprocedure::text
+                """;
+        for (Server each : List.of(postgres, quorate)) {
+            each.run("createdb", "dump_grants");
+            each.run("createdb", "dump_grants_copy");
+        }
+        postgres.psql(
+                "dump_grants",
+                "-c",
+                """
+                CREATE SCHEMA apart; CREATE EXTENSION hstore SCHEMA apart;
+                CREATE EXTENSION unaccent; CREATE EXTENSION citext; CREATE EXTENSION amcheck;
+                REVOKE ALL ON FUNCTION apart.akeys, apart.each, unaccent(text), max(citext), strpos(citext, citext) FROM PUBLIC;
+                GRANT EXECUTE ON FUNCTION apart.each, max(citext), bt_index_check(regclass) TO pg_monitor;
+                GRANT EXECUTE ON FUNCTION verify_heapam TO PUBLIC;
+                CREATE OPERATOR @@@ (FUNCTION = strpos, LEFTARG = citext, RIGHTARG = citext)
+                """);
+        String expected = postgres.psql("dump_grants", "-Atc", state);
+        postgres.run("pg_dump", "-f", file, "dump_grants");
+        quorate.psql("dump_grants", "-f", file);
+        assertThat(otherNode.psql("dump_grants", "-Atc", state)).isEqualTo(expected);
+
+        assertThat(otherNode.run("pg_dump", "-f", file, "dump_grants")).isEmpty();
+        for (Server each : List.of(postgres, quorate)) {
+            each.psql("dump_grants_copy", "-f", file);
+            assertThat(each.psql("dump_grants_copy", "-Atc", state)).isEqualTo(expected);
+            each.run("dropdb", "dump_grants");
+            each.run("dropdb", "dump_grants_copy");
+        }
+    }
+
+    @Test
     void hashBucketsAreRestored(@TempDir Path folder) throws IOException, InterruptedException {
         quorate.run("createdb", "dump_sharded");
         quorate.run("createdb", "dump_sharded_copy");

@@ -10,6 +10,7 @@ import io.quorate.sql.bind.json.JsonBinder;
 import io.quorate.sql.bind.json.JsonOperands;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollationBinder;
+import io.quorate.sql.bind.resolve.ExtensionCalls;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.OrderedSets;
 import io.quorate.sql.bind.resolve.ShortIds;
@@ -271,6 +272,10 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
             Expression.FunctionCall call, ResolvedRoutine routine, List<Expr> coerced) {
         int position = call.position();
         OrderedSets.check(call, routine);
+        if (routine instanceof ResolvedAggregate aggregate) {
+            ExtensionCalls.noteCall(
+                    aggregate.function().oid(), expressions.binding(), expressions.place());
+        }
         if (call.over() != null) {
             return new WindowCallBinder(expressions).bind(call, call.over(), routine, coerced);
         }
@@ -304,9 +309,12 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
                                     "Provide a non-null record argument, or call the function in"
                                             + " the FROM clause using a column definition list.");
                 }
+                Callee callee =
+                        ExtensionCalls.bind(
+                                Callee.of(function), expressions.binding(), expressions.place());
                 yield function.function().name().equals("pg_typeof")
-                        ? typeOf(call, Callee.of(function), coerced.getFirst())
-                        : ShortIds.call(Callee.of(function), coerced);
+                        ? typeOf(call, callee, coerced.getFirst())
+                        : ShortIds.call(callee, coerced);
             }
             case ResolvedRoutine.TypeConversion conversion -> {
                 requirePlain(call);

@@ -268,17 +268,20 @@ public final class OperatorBinder {
             requireBuiltInSchema(name, operands, position);
         }
         Operators all = binding.functions().operators();
-        return Callee.of(
-                coercer.<ResolvedOperator>resolved(
-                        typesOf(operands),
-                        types ->
-                                all.resolve(
-                                        name.symbol(),
-                                        types.size() == 1 ? null : types.getFirst(),
-                                        types.getLast(),
-                                        this::exists,
-                                        coercer.rules()),
-                        position));
+        Callee callee =
+                Callee.of(
+                        coercer.<ResolvedOperator>resolved(
+                                typesOf(operands),
+                                types ->
+                                        all.resolve(
+                                                name.symbol(),
+                                                types.size() == 1 ? null : types.getFirst(),
+                                                types.getLast(),
+                                                this::exists,
+                                                coercer.rules()),
+                                position));
+        // A comparison that the binder adds by itself needs no privilege.
+        return routines == null ? callee : ExtensionCalls.bind(callee, binding, place);
     }
 
     private static List<SqlType> typesOf(List<Operand> operands) {

@@ -151,12 +151,9 @@ public final class UserFunctions {
                             ? arguments.get(types.size())
                             : actual.apply(type));
         }
-        return Callee.of(
-                resolve(
-                        oid,
-                        new Signature(
-                                List.copyOf(types), actual.apply(declared.resultType()), collation),
-                        binding));
+        Signature signature =
+                new Signature(List.copyOf(types), actual.apply(declared.resultType()), collation);
+        return ExtensionCalls.bind(Callee.of(resolve(oid, signature, binding)), binding, place);
     }
 
     /// Throws 42883 if the routine was dropped.

@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.RoutineDescriptor.Kind;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
@@ -36,12 +37,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds a routine by its signature, and the types that signatures name.
 public final class RoutineLookup {
+    /// The functions of `pg_catalog` have lower oids than those of extensions.
+    private static final int CORE_OIDS_END = 10_000;
+
     private final Functions functions;
     private final BindContext context;
     private final Schema schema;
@@ -144,25 +149,85 @@ public final class RoutineLookup {
         }
         List<RoutineDescriptor> found = matching(kind, signature);
         if (found.size() > 1) {
-            String noun = kind.sql().toLowerCase(Locale.ROOT);
-            throw new QuorateException(
-                            ErrorCode.AMBIGUOUS_FUNCTION,
-                            noun + " name \"" + String.join(".", name.parts()) + "\" is not unique")
-                    .withHint(
-                            "Specify the argument list to select the " + noun + " unambiguously.");
+            throw ambiguous(kind, name);
         }
         if (found.isEmpty()) {
             Routine builtIn =
                     signature.parameters() == null
                             ? null
                             : builtIn(name, inputs(signature.parameters()));
-            if (builtIn != null
-                    && !(namespace == null && LaterBuiltIns.isFunction(builtIn.oid()))) {
+            if (builtIn != null && takesName(builtIn, namespace)) {
                 throw Errors.unsupported("changing a built-in function", name.position());
             }
             return null;
         }
-        if (!isOfKind(found.getFirst(), kind)) {
+        requireKind(found.getFirst().kind(), kind, signature);
+        return found.getFirst();
+    }
+
+    /// Whether a statement that finds no user's routine means this built-in one.
+    private boolean takesName(Routine builtIn, @Nullable String namespace) {
+        ExtensionFunction member = ExtensionFunction.find(builtIn.oid(), schema);
+        if (namespace != null && member == null) {
+            return true;
+        }
+        return !LaterBuiltIns.isFunction(builtIn.oid())
+                && (namespace == null || (member != null && namespace.equals(member.namespace())));
+    }
+
+    /// Returns the built-in function of an extension that a statement names. Returns null if there
+    /// is none, or if a user's routine fits too.
+    public @Nullable ExtensionFunction findOfExtension(
+            ObjectKind kind, RoutineCommand.Signature signature) {
+        QualifiedName name = signature.name();
+        List<ExtensionFunction> members = extensionFunctions(name);
+        if (members.isEmpty() || !matching(kind, signature).isEmpty()) {
+            return null;
+        }
+        List<RoutineCommand.Parameter> parameters = signature.parameters();
+        List<Long> types = parameters == null ? null : inputs(parameters);
+        List<ExtensionFunction> found =
+                members.stream()
+                        .filter(each ->
+                                types == null
+                                        ? isOfKind(each.kind(), kind)
+                                        : takesExactly(each.routine(), types))
+                        .toList();
+        if (found.isEmpty()) {
+            return null;
+        }
+        boolean mayMeanCoreFunction =
+                types == null
+                        && name.qualifier().isEmpty()
+                        && functions.named(name.last()).stream()
+                                .anyMatch(each -> each.oid() < CORE_OIDS_END);
+        if (found.size() > 1 || mayMeanCoreFunction) {
+            throw ambiguous(kind, name);
+        }
+        requireKind(found.getFirst().kind(), kind, signature);
+        return found.getFirst();
+    }
+
+    /// As in a call, a name without a schema also finds the members that are off the search path.
+    private List<ExtensionFunction> extensionFunctions(QualifiedName name) {
+        String namespace = schemaOf(name);
+        return functions.named(name.last()).stream()
+                .map(each -> ExtensionFunction.find(each.oid(), schema))
+                .filter(Objects::nonNull)
+                .filter(each -> namespace == null || namespace.equals(each.namespace()))
+                .toList();
+    }
+
+    private static QuorateException ambiguous(ObjectKind kind, QualifiedName name) {
+        String noun = kind.sql().toLowerCase(Locale.ROOT);
+        return new QuorateException(
+                        ErrorCode.AMBIGUOUS_FUNCTION,
+                        noun + " name \"" + String.join(".", name.parts()) + "\" is not unique")
+                .withHint("Specify the argument list to select the " + noun + " unambiguously.");
+    }
+
+    private void requireKind(Kind actual, ObjectKind kind, RoutineCommand.Signature signature) {
+        if (!isOfKind(actual, kind)) {
             throw new QuorateException(
                     ErrorCode.WRONG_OBJECT_TYPE,
                     kind == ObjectKind.AGGREGATE
@@ -171,7 +236,6 @@ public final class RoutineLookup {
                                     + " is not a "
                                     + kind.sql().toLowerCase(Locale.ROOT));
         }
-        return found.getFirst();
     }
 
     /// Those that no routine in an earlier schema hides. A procedure may also be named by the types of all its parameters.
@@ -186,7 +250,7 @@ public final class RoutineLookup {
         for (RoutineDescriptor routine : named(signature.name())) {
             boolean matches =
                     types == null
-                            ? isOfKind(routine, kind)
+                            ? isOfKind(routine.kind(), kind)
                             : routine.inputTypes().equals(types)
                                     || (mayListOutputs
                                             && routine.kind() == Kind.PROCEDURE
@@ -201,11 +265,11 @@ public final class RoutineLookup {
         return List.copyOf(visible.values());
     }
 
-    private static boolean isOfKind(RoutineDescriptor routine, ObjectKind kind) {
+    private static boolean isOfKind(Kind actual, ObjectKind kind) {
         return switch (kind) {
-            case FUNCTION -> routine.kind() != Kind.PROCEDURE;
-            case PROCEDURE -> routine.kind() == Kind.PROCEDURE;
-            case AGGREGATE -> routine.kind() == Kind.AGGREGATE;
+            case FUNCTION -> actual != Kind.PROCEDURE;
+            case PROCEDURE -> actual == Kind.PROCEDURE;
+            case AGGREGATE -> actual == Kind.AGGREGATE;
             default -> true;
         };
     }
@@ -225,13 +289,16 @@ public final class RoutineLookup {
     /// The built-in routine with exactly these input types.
     public @Nullable Routine builtIn(QualifiedName name, List<Long> types) {
         return builtIns(name).stream()
-                .filter(each ->
-                        each.argumentTypes().stream()
-                                .map(type -> (long) type.oid())
-                                .toList()
-                                .equals(types))
+                .filter(each -> takesExactly(each, types))
                 .findFirst()
                 .orElse(null);
+    }
+
+    private static boolean takesExactly(Routine routine, List<Long> types) {
+        return routine.argumentTypes().stream()
+                .map(type -> (long) type.oid())
+                .toList()
+                .equals(types);
     }
 
     public List<Routine> builtIns(QualifiedName name) {
@@ -240,7 +307,7 @@ public final class RoutineLookup {
         return AvailableExtension.providing(name.parts(), schema) != null
                         || (isOfCatalog && AvailableExtension.neededBy(name.parts()) == null)
                 ? functions.named(name.last())
-                : List.of();
+                : extensionFunctions(name).stream().map(ExtensionFunction::routine).toList();
     }
 
     /// The oid of the built-in or user's operator with exactly these operand types; 0 if there is none.

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.StoredQuery;
@@ -387,6 +388,11 @@ public final class Binding {
     /// @param isNamed whether it was found by its name
     public void calls(RoutineDescriptor routine, boolean isNamed) {
         privileges.call(routine, isNamed);
+    }
+
+    /// Notes that the statement calls a function of an extension.
+    public void calls(ExtensionFunction function) {
+        privileges.call(function);
     }
 
     /// Requires USAGE of a schema.

@@ -8,12 +8,14 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor.AlteredFunction;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,9 @@ public final class DatabaseCodec {
 
     /// Of a database that has another [PostgresVersion] than the default, from cluster version 5 on.
     private static final int WITH_POSTGRES_VERSION = 2;
+
+    /// Of a database with altered functions of extensions, from cluster version 6 on.
+    private static final int WITH_ALTERED_FUNCTIONS = 3;
 
     private static final Codec<Replication.Identity> IDENTITY =
             Codecs.record(Replication.Identity.class).with("kind", PartCodecs.LETTER);
@@ -34,7 +39,13 @@ public final class DatabaseCodec {
             Codecs.list(TextSearchDescriptor.class);
 
     private static final Codec<Extension> EXTENSION_HEAD =
-            Codecs.record(Extension.class).without("members", List.of());
+            Codecs.record(Extension.class)
+                    .without("members", List.of())
+                    .without("altered", List.of());
+    private static final Codec<List<AlteredFunction>> ALTERED =
+            Codecs.list(
+                    Codecs.record(AlteredFunction.class)
+                            .with("attributes", RoutineCodec.ATTRIBUTES));
     private static final Codec<List<Long>> MEMBERS = Codecs.list(Long.class);
     private static final Codec<Extension> EXTENSION =
             Codecs.of(DatabaseCodec::writeExtension, DatabaseCodec::readExtension);
@@ -53,10 +64,15 @@ public final class DatabaseCodec {
     /// @param database null for the row that hides a dropped initial database
     public static ByteSlice write(@Nullable DatabaseDescriptor database) {
         ByteWriter out = new ByteWriter(64);
-        if (database == null || database.postgresVersion() == PostgresVersion.DEFAULT) {
+        boolean hasAltered =
+                database != null
+                        && database.extensions().stream()
+                                .anyMatch(each -> !each.altered().isEmpty());
+        if (database == null
+                || (database.postgresVersion() == PostgresVersion.DEFAULT && !hasAltered)) {
             out.putByte(VERSION);
         } else {
-            out.putByte(WITH_POSTGRES_VERSION);
+            out.putByte(hasAltered ? WITH_ALTERED_FUNCTIONS : WITH_POSTGRES_VERSION);
             out.putByte(database.postgresVersion().major());
         }
         out.putBoolean(database != null);
@@ -64,6 +80,9 @@ public final class DatabaseCodec {
             return out.toSlice();
         }
         HEAD.write(database, out);
+        if (hasAltered) {
+            database.extensions().forEach(each -> ALTERED.write(each.altered(), out));
+        }
         boolean hasLocale = !database.locale().equals(DatabaseLocale.C);
         boolean replicates = !database.replication().equals(Replication.NONE);
         if (hasLocale || replicates || !database.searchConfigurations().isEmpty()) {
@@ -82,9 +101,9 @@ public final class DatabaseCodec {
     public static @Nullable DatabaseDescriptor read(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
-        if (version != VERSION && version != WITH_POSTGRES_VERSION) {
+        if (version < VERSION || version > WITH_ALTERED_FUNCTIONS) {
             throw new CorruptBytes(
-                    "a database of version " + version + ", this release reads 1 and 2");
+                    "a database of version " + version + ", this release reads 1 to 3");
         }
         PostgresVersion presented =
                 version == VERSION ? PostgresVersion.DEFAULT : PostgresVersion.of(in.getByte());
@@ -95,6 +114,11 @@ public final class DatabaseCodec {
             return null;
         }
         DatabaseDescriptor head = HEAD.read(in).with(presented);
+        if (version == WITH_ALTERED_FUNCTIONS) {
+            List<Extension> extensions = new ArrayList<>();
+            head.extensions().forEach(each -> extensions.add(each.withAltered(ALTERED.read(in))));
+            head = RecordCopy.of(head).set(DatabaseDescriptor::extensions).to(extensions).build();
+        }
         return in.remaining() == 0
                 ? head
                 : RecordCopy.of(head)

@@ -23,7 +23,7 @@ final class RoutineCodec {
                     PartCodecs.LETTER,
                     Volatility::code,
                     letter -> Volatility.of(letter.toString()));
-    private static final Codec<Attributes> ATTRIBUTES =
+    static final Codec<Attributes> ATTRIBUTES =
             Codecs.record(Attributes.class)
                     .with("volatility", VOLATILITY)
                     .with("parallel", PartCodecs.LETTER)

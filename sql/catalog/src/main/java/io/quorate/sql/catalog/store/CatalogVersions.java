@@ -66,7 +66,10 @@ public final class CatalogVersions {
             case ViewDescriptor view -> add(view);
             case TypeDescriptor type -> add(type);
             case RoutineDescriptor routine -> add(routine);
-            case DatabaseDescriptor.Extension extension -> add(AvailableExtension.of(extension));
+            case DatabaseDescriptor.Extension extension -> {
+                add(AvailableExtension.of(extension));
+                required.addIf(!extension.altered().isEmpty(), ClusterFeature.EXTENSION_FUNCTIONS);
+            }
             default -> {}
         }
     }

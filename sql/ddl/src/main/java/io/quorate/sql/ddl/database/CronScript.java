@@ -4,7 +4,6 @@ import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
-import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
@@ -85,12 +84,7 @@ final class CronScript {
                                     .sorted()
                                     .toList();
                         });
-        // Objects without a record of rights would go to the statement's role.
-        for (long member : members) {
-            if (session.changes().known().rights(member) == null) {
-                session.changes().put(new RightsDescriptor(member, RoleDescriptor.SUPERUSER, null));
-            }
-        }
+        ExtensionScript.keepWithSuperuser(members, session);
         return extension.withMembers(members);
     }
 

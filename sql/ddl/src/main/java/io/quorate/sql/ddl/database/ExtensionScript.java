@@ -1,7 +1,6 @@
 package io.quorate.sql.ddl.database;
 
 import io.quorate.sql.catalog.AvailableExtension;
-import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -12,68 +11,91 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.print.Identifiers;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
-/// Creates the members of the extension `lo`. As in PostgreSQL, they belong to the first superuser, whichever role installs it.
-final class ExtensionScript {
-    private static final String SCHEMA = "@schema@";
-    private static final List<String> STATEMENTS =
-            List.of(
-                    "CREATE DOMAIN @schema@.lo AS pg_catalog.oid",
-                    """
-                    CREATE FUNCTION @schema@.lo_oid(@schema@.lo) RETURNS pg_catalog.oid
-                    LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE AS 'SELECT $1::pg_catalog.oid'
-                    """,
-                    """
-                    CREATE FUNCTION @schema@.lo_manage() RETURNS pg_catalog.trigger
-                    LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-                    DECLARE
-                        replaced oid;
-                        kept oid;
-                    BEGIN
-                        IF TG_LEVEL <> 'ROW' OR TG_NARGS = 0 THEN
-                            RAISE trigger_protocol_violated USING MESSAGE =
-                                format('trigger "%s" must call lo_manage for each row, with a column name', TG_NAME);
-                        END IF;
-                        EXECUTE format('SELECT ($1).%1$I, ($2).%1$I', TG_ARGV[0]) INTO replaced, kept USING OLD, NEW;
-                        IF replaced IS DISTINCT FROM kept THEN
-                            PERFORM lo_unlink(replaced);
-                        END IF;
-                        IF TG_OP = 'DELETE' THEN
-                            RETURN OLD;
-                        END IF;
-                        RETURN NEW;
-                    END
-                    $$
-                    """);
+/// The scripts that create the members of an extension in its schema. The members belong to the
+/// first superuser, whichever role installs the extension.
+enum ExtensionScript {
+    AMCHECK(
+            """
+            CREATE FUNCTION @schema@.bt_index_check("index" regclass)
+                RETURNS void STRICT PARALLEL RESTRICTED COST 1 LANGUAGE c AS 'bt_index_check';
+            CREATE FUNCTION @schema@.bt_index_parent_check("index" regclass)
+                RETURNS void STRICT PARALLEL RESTRICTED COST 1 LANGUAGE c AS 'bt_index_parent_check';
+            CREATE FUNCTION @schema@.bt_index_check("index" regclass, heapallindexed bool)
+                RETURNS void STRICT PARALLEL RESTRICTED COST 1 LANGUAGE c AS 'bt_index_check';
+            CREATE FUNCTION @schema@.bt_index_parent_check("index" regclass, heapallindexed bool)
+                RETURNS void STRICT PARALLEL RESTRICTED COST 1 LANGUAGE c AS 'bt_index_parent_check';
+            CREATE FUNCTION @schema@.bt_index_parent_check("index" regclass, heapallindexed bool, rootdescend bool)
+                RETURNS void STRICT PARALLEL RESTRICTED COST 1 LANGUAGE c AS 'bt_index_parent_check';
+            CREATE FUNCTION @schema@.verify_heapam(relation regclass, on_error_stop bool = false,
+                    check_toast bool = false, "skip" text = 'none', startblock int8 = NULL, endblock int8 = NULL,
+                    OUT blkno int8, OUT offnum int4, OUT attnum int4, OUT msg text)
+                RETURNS SETOF record COST 1 LANGUAGE c AS 'verify_heapam';
 
-    private ExtensionScript() {}
+            REVOKE EXECUTE ON FUNCTION
+                @schema@.bt_index_check(regclass), @schema@.bt_index_check(regclass, bool),
+                @schema@.bt_index_parent_check(regclass), @schema@.bt_index_parent_check(regclass, bool),
+                @schema@.bt_index_parent_check(regclass, bool, bool),
+                @schema@.verify_heapam(regclass, bool, bool, text, int8, int8)
+                FROM PUBLIC;
+            """),
+    LO(
+            """
+            CREATE DOMAIN @schema@.lo AS pg_catalog.oid;
+            CREATE FUNCTION @schema@.lo_oid(@schema@.lo) RETURNS pg_catalog.oid
+            LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE AS 'SELECT $1::pg_catalog.oid';
+            CREATE FUNCTION @schema@.lo_manage() RETURNS pg_catalog.trigger
+            LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+            DECLARE
+                replaced oid;
+                kept oid;
+            BEGIN
+                IF TG_LEVEL <> 'ROW' OR TG_NARGS = 0 THEN
+                    RAISE trigger_protocol_violated USING MESSAGE =
+                        format('trigger "%s" must call lo_manage for each row, with a column name', TG_NAME);
+                END IF;
+                EXECUTE format('SELECT ($1).%1$I, ($2).%1$I', TG_ARGV[0]) INTO replaced, kept USING OLD, NEW;
+                IF replaced IS DISTINCT FROM kept THEN
+                    PERFORM lo_unlink(replaced);
+                END IF;
+                IF TG_OP = 'DELETE' THEN
+                    RETURN OLD;
+                END IF;
+                RETURN NEW;
+            END
+            $$;
+            """);
+
+    private final String text;
+
+    ExtensionScript(String text) {
+        this.text = text;
+    }
 
     /// Returns the extension with its members.
-    static Extension run(Extension extension, DdlSession session, Consumer<Statement> runner) {
-        String namespace = AvailableExtension.schemaOf(extension, session.changes().known());
-        List<Long> overloads = withMemberNames(namespace, session.changes().known()).toList();
-        for (String text : STATEMENTS) {
-            Statement statement =
-                    Parser.parseStatement(text.replace(SCHEMA, Identifiers.quote(namespace)));
-            session.actAs(RoleDescriptor.SUPERUSER, () -> runner.accept(statement));
-        }
+    Extension run(Extension extension, DdlSession session, Consumer<Statement> runner) {
+        Schema before = session.changes().known();
+        String namespace = Identifiers.quote(AvailableExtension.schemaOf(extension, before));
+        session.actAs(
+                RoleDescriptor.SUPERUSER,
+                () ->
+                        Parser.parseScript(text.replace("@schema@", namespace))
+                                .forEach(each -> runner.accept(each.statement())));
         List<Long> members =
-                withMemberNames(namespace, session.changes().known())
-                        .filter(oid -> !overloads.contains(oid))
+                session.changes().known().objects().changesSince(before.objects()).stream()
+                        .filter(change -> change.before() == null)
+                        .map(change -> change.key())
                         .toList();
-        // Objects without a record of rights would go to the statement's role.
-        members.forEach(oid ->
-                session.changes().put(new RightsDescriptor(oid, RoleDescriptor.SUPERUSER, null)));
+        keepWithSuperuser(members, session);
         return extension.withMembers(members);
     }
 
-    private static Stream<Long> withMemberNames(String namespace, Schema schema) {
-        return Stream.<CatalogObject>concat(
-                        Stream.ofNullable(schema.findType(namespace, "lo", List.of())),
-                        Stream.of("lo_oid", "lo_manage")
-                                .flatMap(name ->
-                                        schema.findRoutines(namespace, name, List.of()).stream()))
-                .map(CatalogObject::oid);
+    /// Records the owner of new members. Without a record they would go to the statement's role.
+    static void keepWithSuperuser(List<Long> members, DdlSession session) {
+        for (long member : members) {
+            if (session.changes().known().rights(member) == null) {
+                session.changes().put(new RightsDescriptor(member, RoleDescriptor.SUPERUSER, null));
+            }
+        }
     }
 }

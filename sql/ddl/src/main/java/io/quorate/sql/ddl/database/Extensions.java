@@ -78,8 +78,7 @@ public final class Extensions {
                                 name,
                                 namespaceOid(
                                         namespace == null ? session.creationSchema() : namespace,
-                                        changes.known()),
-                                List.of());
+                                        changes.known()));
         changes.requireKnownEverywhere(available);
         for (SqlType type : ExtensionTypes.ALL) {
             if (ExtensionTypes.extensionOf(type).equals(name)) {
@@ -91,7 +90,8 @@ public final class Extensions {
         }
         changes.put(
                 switch (available) {
-                    case LO -> ExtensionScript.run(extension, session, runner);
+                    case AMCHECK -> ExtensionScript.AMCHECK.run(extension, session, runner);
+                    case LO -> ExtensionScript.LO.run(extension, session, runner);
                     case PG_CRON -> CronScript.run(extension, session, runner);
                     default -> extension;
                 });

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
@@ -56,6 +57,12 @@ public record ObjectDescriptions(Schema schema, DdlSession session) {
         long oid = address.objectOid();
         return switch ((int) address.classOid()) {
             case (int) CommentTarget.TYPE -> type(oid);
+            case (int) CommentTarget.ROUTINE ->
+                    "function "
+                            + Check.present(
+                                            ExtensionFunction.find(oid, schema),
+                                            "only a member is a part")
+                                    .signature(schema, session.searchPath());
             case (int) CommentTarget.RELATION ->
                     address.subId() != 0 ? column(holder, address.subId()) : relation(oid, holder);
             case (int) Reference.DEFAULT -> "default value for " + column(holder, address.subId());

@@ -247,7 +247,13 @@ public final class ObjectRestore {
     }
 
     private List<Securable> securablesOf(List<CatalogObject> objects) {
-        return Securable.withPartitions(objects.stream(), past);
+        List<Securable> all = new ArrayList<>(Securable.withPartitions(objects.stream(), past));
+        for (CatalogObject object : objects) {
+            if (object instanceof DatabaseDescriptor.Extension extension) {
+                all.addAll(Securable.functionsOf(extension, past));
+            }
+        }
+        return all;
     }
 
     /// Reserves the names of the tables that were asked for.

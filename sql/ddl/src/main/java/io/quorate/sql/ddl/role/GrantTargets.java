@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.CatalogObject;
@@ -11,6 +12,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
@@ -142,8 +144,41 @@ final class GrantTargets {
                                     || each.noun().equals("procedure")
                                             == (statement.kind() == ObjectKind.PROCEDURE))
                     .forEach(objects::add);
+            if (kind == Kind.FUNCTION && statement.kind() != ObjectKind.PROCEDURE) {
+                objects.addAll(extensionFunctions(statement, name.last(), session));
+            }
         }
         return objects;
+    }
+
+    /// Returns the extensions' functions that ALL FUNCTIONS IN SCHEMA covers. Releases up to 0.5.0
+    /// left them out, so one that cannot be changed gets a warning instead of an error.
+    private static List<Securable> extensionFunctions(
+            GrantRights statement, String namespace, DdlSession session) {
+        List<Securable> members =
+                ExtensionFunction.all(session.changes().known()).stream()
+                        .filter(each -> each.namespace().equals(namespace))
+                        .map(Securable::of)
+                        .toList();
+        if (!members.isEmpty() && !session.changes().allows(ClusterFeature.EXTENSION_FUNCTIONS)) {
+            Grants.warn(
+                    statement.revoke(),
+                    true,
+                    "the functions of extensions, which needs cluster version "
+                            + ClusterFeature.EXTENSION_FUNCTIONS.since(),
+                    session);
+            return List.of();
+        }
+        List<Securable> changeable = new ArrayList<>();
+        for (Securable member : members) {
+            if (session.principal().owns(member)
+                    || session.principal().has(Right.EXECUTE, member)) {
+                changeable.add(member);
+            } else {
+                Grants.warn(statement.revoke(), true, "\"" + member.name() + "\"", session);
+            }
+        }
+        return changeable;
     }
 
     /// An object that has an owner, which a temporary one has not.

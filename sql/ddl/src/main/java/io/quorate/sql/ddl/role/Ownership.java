@@ -205,13 +205,7 @@ public final class Ownership {
                 for (Securable object : ownedBy(role, schema)) {
                     if (object.kind() != Kind.DATABASE
                             && !(schema.object(object.oid()) instanceof Subscription)) {
-                        CatalogObject found = schema.object(object.oid());
-                        dropped.put(
-                                object.oid(),
-                                found != null
-                                        ? found.address()
-                                        : new CommentTarget(
-                                                CommentTarget.RELATION, object.oid(), 0));
+                        dropped.put(object.oid(), addressOf(object, schema));
                     }
                 }
                 revokeAll(role.oid(), session);
@@ -230,6 +224,19 @@ public final class Ownership {
             }
         }
         drops.drop(List.copyOf(dropped.descendingMap().values()), statement.cascade());
+    }
+
+    /// A partition in shared storage and a built-in function of an extension have no descriptor.
+    private static CommentTarget addressOf(Securable object, Schema schema) {
+        CatalogObject found = schema.object(object.oid());
+        return found != null
+                ? found.address()
+                : new CommentTarget(
+                        object.kind() == Kind.FUNCTION
+                                ? CommentTarget.ROUTINE
+                                : CommentTarget.RELATION,
+                        object.oid(),
+                        0);
     }
 
     private static List<Securable> ownedBy(RoleDescriptor role, Schema schema) {

@@ -7,6 +7,7 @@ import io.quorate.sql.bind.routine.RoutineLookup.Step;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.function.Volatility;
@@ -173,6 +174,10 @@ final class AggregateBuilder {
 
     private Step step(String option, List<SqlType> arguments) {
         Step step = session.definitions().routines().step(required(option).name(), arguments);
+        ExtensionFunction member = ExtensionFunction.find(step.oid(), schema);
+        if (member != null) {
+            session.principal().require(RightsDescriptor.Right.EXECUTE, Securable.of(member));
+        }
         RoutineDescriptor routine = schema.routine(step.oid());
         if (routine != null) {
             session.principal().requireOnSchema(RightsDescriptor.Right.USAGE, routine.schema());

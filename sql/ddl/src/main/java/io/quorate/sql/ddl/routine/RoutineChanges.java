@@ -9,6 +9,8 @@ import io.quorate.sql.bind.routine.RoutineLookup;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.drop.Cascade;
@@ -74,21 +76,21 @@ public final class RoutineChanges {
                 return "CREATE AGGREGATE";
             }
             case RoutineCommand.Alter alter -> {
-                RoutineDescriptor routine = owned(alter.kind(), alter.routine());
-                if (routine.kind() == RoutineDescriptor.Kind.AGGREGATE) {
-                    throw isAggregate(routine);
+                ExtensionFunction member = ownedMember(alter.kind(), alter.routine());
+                if (member == null) {
+                    alter(owned(alter.kind(), alter.routine()), alter.clauses());
+                } else {
+                    alter(member, alter.clauses());
                 }
-                put(
-                        routine.withAttributes(
-                                new RoutineClauses(alter.clauses(), session)
-                                        .applyTo(
-                                                routine.attributes(),
-                                                routine.kind(),
-                                                routine.returnsSet())));
                 return "ALTER " + alter.kind().sql();
             }
             case RoutineCommand.Move move -> {
-                move(owned(move.kind(), move.routine()), move.action());
+                ExtensionFunction member = ownedMember(move.kind(), move.routine());
+                if (member == null) {
+                    move(owned(move.kind(), move.routine()), move.action());
+                } else {
+                    move(member, move.action());
+                }
                 return "ALTER " + move.kind().sql();
             }
             case RoutineCommand.Drop drop -> {
@@ -109,8 +111,7 @@ public final class RoutineChanges {
                 new Grants(grant.rights(), session)
                         .run(
                                 grant.routines().stream()
-                                        .map(each ->
-                                                Securable.of(require(grant.rights().kind(), each)))
+                                        .map(each -> securable(grant.rights().kind(), each))
                                         .toList());
                 return grant.rights().revoke() ? "REVOKE" : "GRANT";
             }
@@ -165,6 +166,56 @@ public final class RoutineChanges {
                 .orElse(null);
     }
 
+    private void alter(RoutineDescriptor routine, List<RoutineCommand.Clause> clauses) {
+        if (routine.kind() == RoutineDescriptor.Kind.AGGREGATE) {
+            throw isAggregate(routine.name());
+        }
+        put(
+                routine.withAttributes(
+                        new RoutineClauses(clauses, session)
+                                .applyTo(
+                                        routine.attributes(),
+                                        routine.kind(),
+                                        routine.returnsSet())));
+    }
+
+    /// Changes what a plan may assume of the function. How it runs is built in.
+    private void alter(ExtensionFunction member, List<RoutineCommand.Clause> clauses) {
+        if (member.kind() == RoutineDescriptor.Kind.AGGREGATE) {
+            throw isAggregate(member.routine().name());
+        }
+        RoutineDescriptor.Attributes before = member.attributes();
+        RoutineDescriptor.Attributes after =
+                new RoutineClauses(clauses, session)
+                        .applyTo(before, member.kind(), member.returnsSet());
+        if (after.isStrict() != before.isStrict()) {
+            throw fixed(after.isStrict() ? "STRICT" : "CALLED ON NULL INPUT", member);
+        }
+        if (after.isSecurityDefiner()) {
+            throw fixed("SECURITY DEFINER", member);
+        }
+        if (!after.settings().isEmpty()) {
+            throw fixed("SET", member);
+        }
+        changes.put(member.alteredTo(after));
+    }
+
+    private void move(ExtensionFunction member, AlterAction action) {
+        privileges.alter(Securable.of(member), action);
+        if (!(action instanceof AlterAction.OwnerTo change)) {
+            throw fixed(action instanceof AlterAction.RenameTo ? "RENAME" : "SET SCHEMA", member);
+        }
+        Ownership.change(member.oid(), change.owner(), session);
+    }
+
+    private static QuorateException fixed(String clause, ExtensionFunction member) {
+        return DdlErrors.unsupported(
+                        "%s for a function of extension \"%s\""
+                                .formatted(clause, member.extension().name()),
+                        0)
+                .withHint("Create a function that calls " + member.routine().name() + ".");
+    }
+
     private void move(RoutineDescriptor routine, AlterAction action) {
         privileges.alter(Securable.of(routine), action);
         switch (action) {
@@ -207,8 +258,15 @@ public final class RoutineChanges {
     }
 
     private void drop(RoutineCommand.Drop drop) {
-        Set<RoutineDescriptor> routines = new LinkedHashSet<>();
+        Set<CommentTarget> routines = new LinkedHashSet<>();
         for (RoutineCommand.Signature signature : drop.routines()) {
+            ExtensionFunction member = droppedMember(drop, signature);
+            if (member != null) {
+                // The cascade refuses it, and names the extension.
+                privileges.drop(Securable.of(member));
+                routines.add(member.address());
+                continue;
+            }
             RoutineDescriptor routine =
                     drop.ifExists()
                             ? findOrNotice(drop.kind(), signature)
@@ -216,15 +274,39 @@ public final class RoutineChanges {
             if (routine != null) {
                 if (drop.kind() == ObjectKind.FUNCTION
                         && routine.kind() == RoutineDescriptor.Kind.AGGREGATE) {
-                    throw isAggregate(routine)
+                    throw isAggregate(routine.name())
                             .withHint("Use DROP AGGREGATE to drop aggregate functions.");
                 }
                 privileges.drop(Securable.of(routine));
-                routines.add(routine);
+                routines.add(routine.address());
             }
         }
-        new Cascade(routines.stream().map(RoutineDescriptor::address).toList(), session)
-                .drop(drop.cascade());
+        new Cascade(routines, session).drop(drop.cascade());
+    }
+
+    /// Returns the extension's function that a DROP names. With IF EXISTS, a script may be about to
+    /// create its own function of that name, so a bare name or a later built-in does not count.
+    private @Nullable ExtensionFunction droppedMember(
+            RoutineCommand.Drop drop, RoutineCommand.Signature signature) {
+        if (!drop.ifExists()) {
+            return member(drop.kind(), signature);
+        }
+        try {
+            ExtensionFunction member =
+                    signature.parameters() == null ? null : member(drop.kind(), signature);
+            return member == null || LaterBuiltIns.isFunction(member.oid()) ? null : member;
+        } catch (QuorateException error) {
+            if (!isOfMissingName(error)) {
+                throw error;
+            }
+            // The search for a user's routine reports it.
+            return null;
+        }
+    }
+
+    private static boolean isOfMissingName(QuorateException error) {
+        return error.code() == ErrorCode.INVALID_SCHEMA_NAME
+                || error.code() == ErrorCode.UNDEFINED_OBJECT;
     }
 
     /// A missing schema or type means that the routine is missing too.
@@ -252,14 +334,33 @@ public final class RoutineChanges {
                                                             + (type.isArray() ? "[]" : ""))
                                             .collect(Collectors.joining(",")));
         } catch (QuorateException error) {
-            if (error.code() != ErrorCode.INVALID_SCHEMA_NAME
-                    && error.code() != ErrorCode.UNDEFINED_OBJECT) {
+            if (!isOfMissingName(error)) {
                 throw error;
             }
             missing = error.message();
         }
         session.notice("00000", missing + ", skipping");
         return null;
+    }
+
+    private Securable securable(ObjectKind kind, RoutineCommand.Signature signature) {
+        ExtensionFunction member = member(kind, signature);
+        return member == null ? Securable.of(require(kind, signature)) : Securable.of(member);
+    }
+
+    private @Nullable ExtensionFunction ownedMember(
+            ObjectKind kind, RoutineCommand.Signature signature) {
+        ExtensionFunction member = member(kind, signature);
+        if (member != null) {
+            session.principal().requireOwner(Securable.of(member));
+        }
+        return member;
+    }
+
+    private @Nullable ExtensionFunction member(
+            ObjectKind kind, RoutineCommand.Signature signature) {
+        requireUsage(signature.name());
+        return lookup.findOfExtension(kind, signature);
     }
 
     private RoutineDescriptor owned(ObjectKind kind, RoutineCommand.Signature signature) {
@@ -287,8 +388,8 @@ public final class RoutineChanges {
         return Securable.of(routine);
     }
 
-    private static QuorateException isAggregate(RoutineDescriptor routine) {
+    private static QuorateException isAggregate(String name) {
         return new QuorateException(
-                ErrorCode.WRONG_OBJECT_TYPE, "\"" + routine.name() + "\" is an aggregate function");
+                ErrorCode.WRONG_OBJECT_TYPE, "\"" + name + "\" is an aggregate function");
     }
 }

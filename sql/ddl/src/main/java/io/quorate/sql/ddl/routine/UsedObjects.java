@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -51,12 +52,16 @@ record UsedObjects(RoutineSession session) {
                 && (own == null
                         || (!LaterBuiltIns.isFunction(builtIn.oid())
                                 && path.indexOf(Schema.PG_CATALOG) < path.indexOf(own.schema())))) {
+            ExtensionFunction member = ExtensionFunction.find(builtIn.oid(), schema());
+            if (member != null) {
+                session.principal().require(Right.EXECUTE, Securable.of(member));
+            }
             return new UsedFunction(
                     builtIn.oid(),
                     inputs,
                     builtIn.resultType().oid(),
                     builtIn.returnsSet(),
-                    builtIn.volatility());
+                    member == null ? builtIn.volatility() : member.attributes().volatility());
         }
         if (own == null) {
             throw new QuorateException(

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.internal.PersistentTreeMap.Change;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogKind;
@@ -291,6 +292,10 @@ final class CatalogDiff {
         traits.oids().add(oid);
         traits.names().add("database name " + database.name());
         database.extensions().forEach(each -> depend(traits, each.namespace()));
+        database.extensions().stream()
+                .map(CatalogObject::oid)
+                .filter(each -> each >= USER_OIDS)
+                .forEach(traits.oids()::add);
         database.searchConfigurations().forEach(each -> depend(traits, each.owner()));
         return traits;
     }
@@ -316,6 +321,10 @@ final class CatalogDiff {
         Traits traits = new Traits("");
         depend(traits, object);
         depend(traits, rights.owner());
+        CatalogObject extension = AvailableExtension.withFunction(object, after.database(scope));
+        if (extension != null) {
+            depend(traits, extension.oid());
+        }
         if (rights.grants() != null) {
             for (RightsDescriptor.Grant grant : rights.grants()) {
                 depend(traits, grant.grantee());

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogKind;
@@ -344,6 +345,12 @@ public final class SchemaTransaction {
         if (object.catalogKind().storage() == CatalogKind.Storage.EMBEDDED) {
             comment(object.address(), null);
             changeIn(temporary.database(), objects -> objects.withoutRights(object.oid()));
+            if (object instanceof DatabaseDescriptor.Extension extension) {
+                for (Securable function : Securable.functionsOf(extension, known())) {
+                    changeIn(
+                            temporary.database(), objects -> objects.withoutRights(function.oid()));
+                }
+            }
             putDatabase(known().database().without(object));
         } else if (object instanceof DatabaseDescriptor database) {
             removeDatabase(database);
@@ -356,6 +363,11 @@ public final class SchemaTransaction {
     }
 
     public void put(RightsDescriptor rights) {
+        if (AvailableExtension.withFunction(
+                        rights.object(), catalog().database(temporary.database()))
+                != null) {
+            ClusterFeature.EXTENSION_FUNCTIONS.require(manager.env());
+        }
         boolean isOfDatabase = catalog().database(rights.object()) != null;
         changeRow(
                 new CatalogDiff.Row(

@@ -487,6 +487,17 @@ final class Body implements BodyRunner {
         }
     }
 
+    @Override
+    public void runAsStatement(Runnable work) {
+        beginStatement();
+        transactions.starter().refreshSchema();
+        try {
+            work.run();
+        } finally {
+            bodies.noteChange();
+        }
+    }
+
     private Result runPlanned(BodyPlan plan, Variables variables, int rowsMax, RowSink sink) {
         RowStatement statement = rowStatement(plan, variables);
         statement.stopAfter(rowsMax);

@@ -28,9 +28,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Implements the functions in the schema `cron`, which are the only ones with `LANGUAGE c`. Each
-/// checks its caller, and then changes `cron.job` as the first superuser, in the caller's
-/// transaction. Messages and SQLSTATEs are those of pg_cron.
+/// Implements the functions in the schema `cron`. Each checks its caller, and then changes
+/// `cron.job` as the first superuser, in the caller's transaction. Messages and SQLSTATEs are those
+/// of pg_cron.
 public final class CronFunctions implements Language {
     private static final int JOBS_PER_ROLE_MAX = 1_000;
 

@@ -22,7 +22,6 @@ import io.quorate.sql.plpgsql.PlPgSql;
 import io.quorate.sql.routine.Language;
 import io.quorate.sql.routine.SqlLanguage;
 import io.quorate.sql.routine.TypedRoutine;
-import io.quorate.sql.session.cron.CronFunctions;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.ValueSize;
@@ -48,6 +47,7 @@ public final class SessionRoutines {
     private final Env env;
     private final SessionScope session;
     private final Map<String, Language> languages;
+    private final Function<RoutineDescriptor, Language> libraries;
     private final Map<Integer, List<Known>> known = new HashMap<>();
 
     /// How often a function has read a setting, the clock, the user or a random number.
@@ -66,7 +66,10 @@ public final class SessionRoutines {
         }
     }
 
-    public SessionRoutines(Env env, SessionScope session) {
+    /// @param libraries gives the implementation of a routine with `LANGUAGE c`
+    public SessionRoutines(
+            Env env, SessionScope session, Function<RoutineDescriptor, Language> libraries) {
+        this.libraries = libraries;
         this.env = env;
         this.session = session;
         languages =
@@ -74,9 +77,7 @@ public final class SessionRoutines {
                         RoutineDescriptor.SQL,
                         new SqlLanguage(),
                         RoutineDescriptor.PLPGSQL,
-                        new PlPgSql(),
-                        RoutineDescriptor.NATIVE,
-                        new CronFunctions(session));
+                        new PlPgSql());
     }
 
     /// Notes that a function's result depends on more than its arguments.
@@ -189,7 +190,10 @@ public final class SessionRoutines {
     }
 
     private Language languageOf(RoutineDescriptor routine) {
-        Language language = languages.get(routine.language());
+        Language language =
+                routine.language().equals(RoutineDescriptor.NATIVE)
+                        ? libraries.apply(routine)
+                        : languages.get(routine.language());
         if (language == null) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,

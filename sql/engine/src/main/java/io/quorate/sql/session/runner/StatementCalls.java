@@ -3,11 +3,14 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.function.LargeObjectCalls;
@@ -76,6 +79,14 @@ record StatementCalls(
     public @Nullable Object callRoutine(
             int oid, Signature signature, @Nullable Object[] arguments) {
         return functions.routines().call(this, schema, oid, signature, arguments);
+    }
+
+    @Override
+    public void requireExecute(int oid) {
+        ExtensionFunction function = ExtensionFunction.find(oid, schema);
+        if (function != null) {
+            session().principal().require(Right.EXECUTE, Securable.of(function));
+        }
     }
 
     @Override

@@ -349,12 +349,16 @@ public final class SchemaGuard {
             }
             return true;
         }
+        restartIfInSchemaChange();
+        return false;
+    }
+
+    /// Inside a DDL statement, no new plan would be bound against another version.
+    private void restartIfInSchemaChange() {
         SchemaTransaction own = active.changes();
         if (own != null && own.isInStatement() && (ofCaller == null || fixed != null)) {
-            // No new plan would be bound against another version.
             throw SchemaLocks.restart();
         }
-        return false;
     }
 
     private void noteLockedReads(Schema bound, CompiledPlan plan) {
@@ -390,6 +394,8 @@ public final class SchemaGuard {
                 isValidAtSnapshot(bound, shared(bound, scanned), List.of(), List.of(), transaction);
         if (isValid) {
             noteReads(bound, scanned);
+        } else {
+            restartIfInSchemaChange();
         }
         return isValid;
     }

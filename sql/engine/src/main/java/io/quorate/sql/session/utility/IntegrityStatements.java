@@ -3,26 +3,20 @@ package io.quorate.sql.session.utility;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.bind.Binder;
-import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
-import io.quorate.sql.exec.RowConversion;
-import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.integrity.TableCheck;
-import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.integrity.TableChecker;
 import io.quorate.sql.session.runner.StatementContext;
-import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,53 +26,18 @@ import org.jspecify.annotations.Nullable;
 /// the table that holds its rows.
 final class IntegrityStatements {
     private final SessionScope session;
-    private final StatementRunner runner;
-    private final Binder binder;
-    private final Planner planner;
+    private final TableChecker checker;
     private final SchemaChange change;
 
-    IntegrityStatements(
-            SessionScope session,
-            StatementRunner runner,
-            Binder binder,
-            Planner planner,
-            SchemaChange change) {
+    IntegrityStatements(SessionScope session, TableChecker checker, SchemaChange change) {
         this.session = session;
-        this.runner = runner;
-        this.binder = binder;
-        this.planner = planner;
+        this.checker = checker;
         this.change = change;
     }
 
     /// Returns the command tag.
     String check(UtilityStatement.CheckTables statement, StatementContext parent) {
-        StatementContext context =
-                runner.admitReader(
-                        parent, schema -> withReferenced(checked(statement, schema), schema));
-        Schema schema = context.schema();
-        ExecutionContext execution = context.execution(new Object[0]);
-        TableCheck check =
-                new TableCheck(
-                        context.transaction().statement(),
-                        schema,
-                        session.format(),
-                        table ->
-                                binder.partitionsOf(
-                                        table,
-                                        new BindContext(
-                                                schema, session.searchPath(), session.format())));
-        context.transaction().setReadsCopies(false);
-        try {
-            for (TableDescriptor table : checked(statement, schema)) {
-                Runnable run = () -> check.run(table, revalidation(table, schema).in(execution));
-                RightsDescriptor rights = schema.rights(table.oid());
-                // The functions that the table's owner chose run with the owner's privileges.
-                session.roles()
-                        .actAs(rights == null ? session.principal().oid() : rights.owner(), run);
-            }
-        } finally {
-            context.transaction().setReadsCopies(true);
-        }
+        checker.run(parent, schema -> checked(statement, schema), TableCheck::run);
         return "ADMIN CHECK TABLE";
     }
 
@@ -92,35 +51,13 @@ final class IntegrityStatements {
         return tables;
     }
 
-    private static List<TableDescriptor> withReferenced(
-            List<TableDescriptor> tables, Schema schema) {
-        List<TableDescriptor> all = new ArrayList<>(tables);
-        for (TableDescriptor table : tables) {
-            for (ForeignKeyDescriptor key : table.foreignKeys()) {
-                all.addAll(referenced(key, schema));
-            }
-        }
-        return all;
-    }
-
     /// A constraint need not hold while its deferred checks are pending.
     private void refusePending(TableDescriptor table, Schema schema) {
         change.refusePending(table, "ADMIN CHECK TABLE");
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
-            referenced(key, schema)
+            TableChecker.referenced(key, schema)
                     .forEach(each -> change.refusePending(each, "check references to"));
         }
-    }
-
-    private static List<TableDescriptor> referenced(ForeignKeyDescriptor key, Schema schema) {
-        return Hierarchy.withPartitions(
-                Check.present(schema.table(key.referencedTable()), "a referenced table exists"),
-                schema);
-    }
-
-    private RowConversion revalidation(TableDescriptor table, Schema schema) {
-        BindContext context = new BindContext(schema, session.searchPath(), session.format());
-        return new RowConversion(planner.conversion(binder.revalidation(table, context)));
     }
 
     /// Returns the command tag.

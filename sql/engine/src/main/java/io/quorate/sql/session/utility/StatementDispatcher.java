@@ -35,6 +35,7 @@ import io.quorate.sql.session.audit.DdlAudit;
 import io.quorate.sql.session.body.ClientStatements;
 import io.quorate.sql.session.copy.CopyStatements;
 import io.quorate.sql.session.forward.Invocation;
+import io.quorate.sql.session.integrity.TableChecker;
 import io.quorate.sql.session.portal.Cursors;
 import io.quorate.sql.session.portal.EmptyPortal;
 import io.quorate.sql.session.portal.RowPortals;
@@ -496,7 +497,10 @@ public final class StatementDispatcher implements ClientStatements {
 
     private IntegrityStatements integrity(SchemaChange ddl) {
         return new IntegrityStatements(
-                session, runner, services.tools().binder(), services.tools().planner(), ddl);
+                session,
+                new TableChecker(
+                        session, runner, services.tools().binder(), services.tools().planner()),
+                ddl);
     }
 
     private ConcurrentStatements concurrent(SchemaChange ddl) {

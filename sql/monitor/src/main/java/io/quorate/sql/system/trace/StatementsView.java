@@ -6,12 +6,16 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
+import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.monitor.StatementKey;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.monitor.StatementTotals;
@@ -38,9 +42,14 @@ public final class StatementsView {
     /// @param arguments none, or a user, a database and a query id, of which 0 matches all
     public static void reset(
             StatementMonitor monitor, Principal caller, @Nullable Object[] arguments) {
-        if (!caller.isSuperuser()) {
-            throw Principal.refusal("permission denied for function pg_stat_statements_reset");
-        }
+        caller.require(
+                Right.EXECUTE,
+                new Securable(
+                        Kind.FUNCTION,
+                        AvailableExtension.STATEMENTS_RESET_OID,
+                        "function",
+                        Schema.PG_CATALOG,
+                        AvailableExtension.STATEMENTS_RESET));
         long[] pattern = new long[3];
         for (int i = 0; i < arguments.length; i++) {
             pattern[i] = (Long) Check.present(arguments[i], "the function is strict");

@@ -3,6 +3,7 @@ package io.quorate.sql.optimize.normalize;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.GuardedConditions;
+import io.quorate.sql.function.AlteredImplementation;
 import io.quorate.sql.function.RoutineImplementation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,6 +68,10 @@ public final class ConditionOrder {
                             when call.callee().implementation()
                                     instanceof RoutineImplementation routine ->
                             routine.cost();
+                    case Expr.Call call
+                            when call.callee().implementation()
+                                    instanceof AlteredImplementation altered ->
+                            altered.cost();
                     case Expr.Call _, Expr.Cast _, Expr.IsDistinct _, Expr.NullIf _ -> 1;
                     case Expr.InList list -> listCost(list.values().size());
                     case Expr.QuantifiedArray _ -> 5;

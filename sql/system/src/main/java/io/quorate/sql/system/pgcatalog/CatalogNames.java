@@ -10,12 +10,14 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.Label;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.pgcatalog.ObjectIndex.Named;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -43,6 +45,10 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
             case "regclass" -> relationName(oid);
             case "regproc" -> routineName(oid);
             case "regprocedure" -> {
+                ExtensionFunction member = ExtensionFunction.find(oid, schema());
+                if (member != null) {
+                    yield member.signature(schema(), searchPath);
+                }
                 RoutineDescriptor routine = schema().routine(oid);
                 yield routine == null
                         ? qualifiedIfHidden(oid, routines.signature(oid))
@@ -97,6 +103,10 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
 
     /// With its schema unless the name alone means it.
     private @Nullable String routineName(long oid) {
+        ExtensionFunction member = ExtensionFunction.find(oid, schema());
+        if (member != null) {
+            return member.name(searchPath);
+        }
         RoutineDescriptor routine = schema().routine(oid);
         if (routine == null) {
             return qualifiedIfHidden(oid, routines.name(oid));
@@ -111,8 +121,22 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
         return isFunctionHidden(builtIn) ? Schema.PG_CATALOG + "." + text : text;
     }
 
-    /// Whether it is a later built-in function, and a user's routine on the search path has its name.
+    /// Returns the name of a type in the signature of a built-in function. An extension's type has
+    /// its schema if that is not on the search path.
+    public String signatureType(SqlType type) {
+        SqlType element = type.isArray() ? type.element() : type;
+        return element != null && ExtensionTypes.has(element.oid())
+                ? RoutineTypes.format(type.oid(), schema(), searchPath)
+                : type.withTypmod(-1).format();
+    }
+
+    /// Whether it is an extension's function off the search path, or a later built-in function whose
+    /// name a user's routine on that path has.
     public boolean isFunctionHidden(long oid) {
+        ExtensionFunction member = ExtensionFunction.find(oid, schema());
+        if (member != null) {
+            return !member.isOnPath(searchPath);
+        }
         String name = routines.name(oid);
         return name != null
                 && (routines.builtIn(oid) != null || BuiltInTrigger.named(List.of(name)) != null)

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -247,10 +248,11 @@ public final class ObjectIdentities {
                     routine.kind().noun(), routine.schema(), routine.name(), routine.inputTypes());
         }
         Routine builtIn = names.routines().builtIn(oid);
+        ExtensionFunction member = ExtensionFunction.find(oid, schema);
         return builtIn != null
                 ? routine(
                         builtIn instanceof AggregateFunction ? "aggregate" : "function",
-                        Schema.PG_CATALOG,
+                        member == null ? Schema.PG_CATALOG : member.namespace(),
                         builtIn.name(),
                         builtIn.argumentTypes().stream().map(each -> (long) each.oid()).toList())
                 : Identity.missing("routine");

@@ -249,7 +249,7 @@ public final class RoleFamily {
         return all == null || (grants.isEmpty() && column > 0) ? null : items(schema, grants);
     }
 
-    static SqlArray items(Schema schema, List<Grant> grants) {
+    public static SqlArray items(Schema schema, List<Grant> grants) {
         return SqlArray.of(
                 SqlType.TEXT, grants.stream().map(grant -> Acls.item(schema, grant)).toList());
     }

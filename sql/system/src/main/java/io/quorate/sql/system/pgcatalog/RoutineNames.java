@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,10 @@ public final class RoutineNames {
     /// Whether a name can mean a built-in function: its schema is the function's, and its extension is installed.
     static boolean mayBeBuiltIn(List<String> name, Schema schema) {
         AvailableExtension extension = AvailableExtension.neededBy(name);
+        AvailableExtension overloading = AvailableExtension.overloading(name);
+        if (overloading != null) {
+            return overloading.isIn(name.getFirst(), schema);
+        }
         if (name.size() == 1) {
             return extension == null || AvailableExtension.providing(name, schema) != null;
         }
@@ -145,12 +150,12 @@ public final class RoutineNames {
     }
 
     /// As `pg_get_function_result` says it.
-    public @Nullable String result(long oid) {
+    public @Nullable String result(long oid, Function<SqlType, String> typeNames) {
         Routine routine = functions.byOid((int) oid);
         if (routine == null) {
             return null;
         }
-        String type = routine.resultType().format();
+        String type = typeNames.apply(routine.resultType());
         return routine instanceof SqlFunction function && function.returnsSet()
                 ? "SETOF " + type
                 : type;
@@ -159,14 +164,15 @@ public final class RoutineNames {
     /// As `pg_get_function_arguments` says it.
     ///
     /// @param withDefaults or as `pg_get_function_identity_arguments`
-    public @Nullable String arguments(long oid, boolean withDefaults) {
+    public @Nullable String arguments(
+            long oid, boolean withDefaults, Function<SqlType, String> typeNames) {
         Routine routine = functions.byOid((int) oid);
         if (!(routine instanceof SqlFunction function)) {
-            return routine == null ? null : arguments(routine);
+            return routine == null ? null : arguments(routine, typeNames);
         }
         List<String> arguments = new ArrayList<>();
         for (Parameter parameter : parameters(function)) {
-            arguments.add(parameter.text(withDefaults));
+            arguments.add(parameter.text(withDefaults, typeNames));
         }
         return String.join(", ", arguments);
     }
@@ -177,10 +183,10 @@ public final class RoutineNames {
     /// @param defaultText null where it has none
     public record Parameter(
             @Nullable String name, SqlType type, char mode, @Nullable String defaultText) {
-        String text(boolean withDefault) {
+        String text(boolean withDefault, Function<SqlType, String> typeNames) {
             StringBuilder text = new StringBuilder(mode == 'v' ? "VARIADIC " : "");
             text.append(mode == 'o' ? "OUT " : "").append(name == null ? "" : name + " ");
-            text.append(type.withTypmod(-1).format());
+            text.append(typeNames.apply(type));
             if (withDefault && defaultText != null) {
                 boolean quoted = type.sameTypeAs(SqlType.TEXT);
                 text.append(" DEFAULT ");
@@ -219,10 +225,10 @@ public final class RoutineNames {
         return name(oid) != null;
     }
 
-    private static String arguments(Routine routine) {
+    private static String arguments(Routine routine, Function<SqlType, String> typeNames) {
         List<String> arguments = new ArrayList<>();
         for (SqlType type : routine.argumentTypes()) {
-            arguments.add(type.format());
+            arguments.add(typeNames.apply(type));
         }
         if (routine.variadic()) {
             arguments.add("VARIADIC " + arguments.removeLast());

@@ -2,9 +2,13 @@ package io.quorate.sql.system.routine;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
+import io.quorate.sql.access.Acls;
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
@@ -13,6 +17,7 @@ import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.function.resolve.SupportFunction;
 import io.quorate.sql.system.pgcatalog.Contents;
+import io.quorate.sql.system.pgcatalog.RoleFamily;
 import io.quorate.sql.system.pgcatalog.RoutineNames;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
@@ -23,6 +28,9 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 
 /// pg_proc, pg_aggregate, pg_operator and pg_cast: what expressions can call.
 public final class RoutineFamily {
@@ -47,6 +55,7 @@ public final class RoutineFamily {
                     aggregates(schema, rows);
                     UserRoutines.aggregates(schema, rows);
                 });
+        contents.ofSchema(PG_CATALOG, "pg_init_privs", RoutineFamily::initialPrivileges);
         contents.ofSchema(PG_CATALOG, "pg_operator", (schema, rows) -> operators(schema, rows));
         contents.ofSchema(PG_CATALOG, "pg_cast", (schema, rows) -> casts(schema, rows));
     }
@@ -75,6 +84,11 @@ public final class RoutineFamily {
                 case AggregateFunction _ -> row.set("prokind", "a").set("provolatile", "i");
                 case WindowFunction _ -> row.set("prokind", "w").set("provolatile", "i");
             }
+            ExtensionFunction member = ExtensionFunction.find(routine.oid(), schema);
+            if (member != null) {
+                UserRoutines.setDeclared(
+                        row, member.oid(), member.namespace(), member.attributes(), schema);
+            }
         }
         for (SupportFunction function : functions.uncallable()) {
             routine(rows, function.oid(), function.name(), function.arguments())
@@ -82,6 +96,31 @@ public final class RoutineFamily {
                     .set("prokind", "f")
                     .set("proisstrict", function.strict())
                     .set("provolatile", function.volatility());
+        }
+    }
+
+    /// Lists the functions that an extension keeps from PUBLIC. `pg_dump` writes the difference
+    /// between these grants and the current ones.
+    private static void initialPrivileges(Schema schema, RowSet rows) {
+        for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
+            Map<Long, String> names = new TreeMap<>();
+            ExtensionFunction.allOf(extension, schema)
+                    .forEach(each -> names.put((long) each.oid(), each.routine().name()));
+            extension.members().stream()
+                    .map(schema::routine)
+                    .filter(Objects::nonNull)
+                    .forEach(each -> names.put(each.oid(), each.name()));
+            names.values().retainAll(AvailableExtension.of(extension).privateFunctions());
+            for (long oid : names.keySet()) {
+                rows.row()
+                        .set("objoid", oid)
+                        .set("classoid", CommentTarget.ROUTINE)
+                        .set("objsubid", 0)
+                        .set("privtype", "e")
+                        .set(
+                                "initprivs",
+                                RoleFamily.items(schema, Acls.ofPrivateFunction(Oids.SUPERUSER)));
+            }
         }
     }
 

@@ -23,19 +23,10 @@ final class UserRoutines {
                     rows.row()
                             .set("oid", routine.oid())
                             .set("proname", routine.name())
-                            .set("pronamespace", Oids.schema(schema, routine.schema()))
-                            .set("proowner", RoleFamily.owner(schema, routine.oid()))
-                            .set("proacl", RoleFamily.rights(schema, routine.oid(), 0))
-                            .set("procost", (Object) attributes.cost())
-                            .set("prorows", (Object) attributes.rows())
                             .set("prokind", routine.kind().noun().substring(0, 1))
-                            .set("prosecdef", attributes.isSecurityDefiner())
-                            .set("proleakproof", attributes.isLeakproof())
-                            .set("proisstrict", attributes.isStrict())
                             .set("proretset", routine.returnsSet())
-                            .set("provolatile", String.valueOf(attributes.volatility().code()))
-                            .set("proparallel", String.valueOf(attributes.parallel()))
                             .set("prorettype", routine.typeOid());
+            setDeclared(row, routine.oid(), routine.schema(), attributes, schema);
             if (!attributes.settings().isEmpty()) {
                 row.set(
                         "proconfig",
@@ -65,6 +56,25 @@ final class UserRoutines {
                         row.set("prosrc", "aggregate_dummy").set("prolang", Oids.INTERNAL_LANGUAGE);
             }
         }
+    }
+
+    /// Sets the columns that ALTER FUNCTION and GRANT change, apart from the name and the settings.
+    static void setDeclared(
+            RowSet.Row row,
+            long oid,
+            String namespace,
+            RoutineDescriptor.Attributes attributes,
+            Schema schema) {
+        row.set("pronamespace", Oids.schema(schema, namespace))
+                .set("proowner", RoleFamily.owner(schema, oid))
+                .set("proacl", RoleFamily.rights(schema, oid, 0))
+                .set("procost", (Object) attributes.cost())
+                .set("prorows", (Object) attributes.rows())
+                .set("prosecdef", attributes.isSecurityDefiner())
+                .set("proleakproof", attributes.isLeakproof())
+                .set("proisstrict", attributes.isStrict())
+                .set("provolatile", String.valueOf(attributes.volatility().code()))
+                .set("proparallel", String.valueOf(attributes.parallel()));
     }
 
     private static void setParameters(RowSet.Row row, RoutineDescriptor routine, Schema schema) {

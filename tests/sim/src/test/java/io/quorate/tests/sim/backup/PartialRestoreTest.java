@@ -83,6 +83,32 @@ class PartialRestoreTest {
     }
 
     @Test
+    void anExtensionsFunctionReturnsAsItWasAlteredAndGranted() {
+        try (BackupCluster cluster = new BackupCluster(1, 0)) {
+            cluster.client(() -> {
+                cluster.sql(
+                        """
+                        CREATE EXTENSION unaccent; CREATE ROLE ann; ALTER FUNCTION unaccent(text) IMMUTABLE;
+                        REVOKE ALL ON FUNCTION unaccent(text) FROM PUBLIC; GRANT ALL ON FUNCTION unaccent(text) TO ann;
+                        CREATE TABLE dish AS SELECT 'crème' AS name; CREATE INDEX ON dish (unaccent(name))
+                        """);
+                cluster.backup(directory, false, Duration.ZERO);
+                cluster.restorePart(directory, null, new Selection(FIRST, null, "copy", null));
+                assertThat(
+                                cluster.sql(
+                                        0,
+                                        "copy",
+                                        """
+                                        ADMIN CHECK TABLE dish;
+                                        SELECT provolatile::text || proacl::text FROM pg_proc WHERE oid = 'unaccent(text)'::regprocedure
+                                        """))
+                        .containsExactly("i{quorate=X/quorate,ann=X/quorate}");
+                return true;
+            });
+        }
+    }
+
+    @Test
     void storedOidsNameTheSameObjectsAfterwards() {
         try (BackupCluster source = new BackupCluster(1, 0)) {
             source.client(() -> {
