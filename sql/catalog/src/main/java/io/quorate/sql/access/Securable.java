@@ -13,9 +13,11 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.builtin.ExtensionFunction;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +34,11 @@ import org.jspecify.annotations.Nullable;
 /// @param namespace the name of the schema that it is in; empty for a schema or a database
 public record Securable(Kind kind, long oid, String noun, String namespace, String name) {
     public static Securable of(Relation relation) {
-        return new Securable(
-                Kind.TABLE, relation.oid(), relation.kind(), relation.schema(), relation.name());
+        String noun =
+                relation instanceof SystemView view && view.traits().isTable()
+                        ? "table"
+                        : relation.kind();
+        return new Securable(Kind.TABLE, relation.oid(), noun, relation.schema(), relation.name());
     }
 
     public static Securable of(SequenceDescriptor sequence) {
@@ -99,7 +104,8 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         return all(schema, _ -> true);
     }
 
-    /// All databases, and the objects of this one that can have stored rights.
+    /// All databases, and the objects of this one that can have stored rights. A system relation is
+    /// among them only if it has some.
     public static List<Securable> all(Schema schema) {
         return all(schema, kind -> kind.storage() != CatalogKind.Storage.EMBEDDED);
     }
@@ -110,6 +116,7 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                         Stream.concat(schema.catalog().databases().stream(), schema.all().stream())
                                 .filter(each -> isWanted.test(each.catalogKind())),
                         schema);
+        schema.systemViewsWithRights().forEach(view -> all.add(of(view)));
         schema.database().extensions().forEach(each -> all.addAll(functionsOf(each, schema)));
         return all;
     }
@@ -167,6 +174,18 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         Set<Long> oids = new TreeSet<>(also);
         after.changesSince(before).forEach(change -> oids.add(change.key()));
         return oids.stream().map(after::get).filter(Objects::nonNull).toList();
+    }
+
+    /// Returns the address of an object in a database. A partition in shared storage, a system
+    /// relation and a built-in function of an extension have no descriptor.
+    public CommentTarget address(Schema schema) {
+        CatalogObject found = schema.object(oid);
+        return found != null
+                ? found.address()
+                : new CommentTarget(
+                        kind == Kind.FUNCTION ? CommentTarget.ROUTINE : CommentTarget.RELATION,
+                        oid,
+                        0);
     }
 
     /// A temporary object has no stored owner: it belongs to its session, whatever role that has.

@@ -368,6 +368,9 @@ public final class SchemaTransaction {
                 != null) {
             ClusterFeature.EXTENSION_FUNCTIONS.require(manager.env());
         }
+        if (known().systemView(rights.object()) != null) {
+            ClusterFeature.SYSTEM_GRANTS.require(manager.env());
+        }
         boolean isOfDatabase = catalog().database(rights.object()) != null;
         changeRow(
                 new CatalogDiff.Row(

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.part.AccessMethod;
@@ -157,9 +158,9 @@ public final class AmcheckFunctions implements Language {
     private record Described(String name, String kinds) {}
 
     private static Described describe(long oid, Schema schema) {
-        Relation catalog = schema.systemView(oid);
+        SystemView catalog = schema.systemView(oid);
         if (catalog != null) {
-            return new Described(catalog.name(), "tables");
+            return new Described(catalog.name(), catalog.traits().isTable() ? "tables" : "views");
         }
         Relation relation = schema.relation(oid);
         if (relation != null) {

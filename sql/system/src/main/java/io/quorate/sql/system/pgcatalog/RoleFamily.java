@@ -7,12 +7,17 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RestorableMemberships;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.ScramVerifier;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
 import io.quorate.sql.parse.print.Identifiers;
@@ -25,6 +30,7 @@ import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -52,6 +58,8 @@ public final class RoleFamily {
                 RoleFamily::members,
                 RoleFamily::warnOfUndumpedOptions);
         contents.ofSchema(PG_CATALOG, "pg_default_acl", RoleFamily::defaultRights);
+        contents.ofSchema(PG_CATALOG, "pg_init_privs", RoleFamily::initialRights);
+        contents.ofSchema(PG_CATALOG, "pg_shdepend", RoleDependencies::list);
     }
 
     private static void roles(Schema schema, RowSet rows, boolean isView) {
@@ -201,6 +209,43 @@ public final class RoleFamily {
         }
     }
 
+    /// pg_dump writes only the differences from these privileges.
+    private static void initialRights(Schema schema, RowSet rows) {
+        for (SystemView view : schema.systemViews()) {
+            if (view.schema().equals(PG_CATALOG)) {
+                List<Grant> grants = Acls.listedOnTable(schema, Oids.SUPERUSER, Acls.initial(view));
+                rows.row()
+                        .set("objoid", view.oid())
+                        .set("classoid", CommentTarget.RELATION)
+                        .set("privtype", "i")
+                        .set("initprivs", items(schema, grants));
+            }
+        }
+        initialRightsOfExtensions(schema, rows);
+    }
+
+    /// Lists the functions that an extension keeps from PUBLIC.
+    private static void initialRightsOfExtensions(Schema schema, RowSet rows) {
+        for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
+            Map<Long, String> names = new TreeMap<>();
+            ExtensionFunction.allOf(extension, schema)
+                    .forEach(each -> names.put((long) each.oid(), each.routine().name()));
+            extension.members().stream()
+                    .map(schema::routine)
+                    .filter(Objects::nonNull)
+                    .forEach(each -> names.put(each.oid(), each.name()));
+            names.values().retainAll(AvailableExtension.of(extension).privateFunctions());
+            for (long oid : names.keySet()) {
+                rows.row()
+                        .set("objoid", oid)
+                        .set("classoid", CommentTarget.ROUTINE)
+                        .set("objsubid", 0)
+                        .set("privtype", "e")
+                        .set("initprivs", items(schema, Acls.ofPrivateFunction(Oids.SUPERUSER)));
+            }
+        }
+    }
+
     /// The rows of `pg_db_role_setting` that are about roles.
     public static void settings(Schema schema, RowSet rows) {
         for (RoleDescriptor role : schema.roles()) {
@@ -243,13 +288,15 @@ public final class RoleFamily {
                 all == null
                         ? List.of()
                         : all.stream().filter(grant -> grant.column() == column).toList();
-        if (column == 0 && !grants.isEmpty() && schema.relation(object) != null) {
+        if (column == 0
+                && !grants.isEmpty()
+                && (schema.relation(object) != null || schema.systemView(object) != null)) {
             grants = Acls.listedOnTable(schema, owner(schema, object), grants);
         }
         return all == null || (grants.isEmpty() && column > 0) ? null : items(schema, grants);
     }
 
-    public static SqlArray items(Schema schema, List<Grant> grants) {
+    static SqlArray items(Schema schema, List<Grant> grants) {
         return SqlArray.of(
                 SqlType.TEXT, grants.stream().map(grant -> Acls.item(schema, grant)).toList());
     }

@@ -2,13 +2,10 @@ package io.quorate.sql.system.routine;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
-import io.quorate.sql.access.Acls;
 import io.quorate.sql.catalog.AvailableExtension;
-import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
-import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
@@ -17,7 +14,6 @@ import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.function.resolve.SupportFunction;
 import io.quorate.sql.system.pgcatalog.Contents;
-import io.quorate.sql.system.pgcatalog.RoleFamily;
 import io.quorate.sql.system.pgcatalog.RoutineNames;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
@@ -28,9 +24,6 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 
 /// pg_proc, pg_aggregate, pg_operator and pg_cast: what expressions can call.
 public final class RoutineFamily {
@@ -55,7 +48,6 @@ public final class RoutineFamily {
                     aggregates(schema, rows);
                     UserRoutines.aggregates(schema, rows);
                 });
-        contents.ofSchema(PG_CATALOG, "pg_init_privs", RoutineFamily::initialPrivileges);
         contents.ofSchema(PG_CATALOG, "pg_operator", (schema, rows) -> operators(schema, rows));
         contents.ofSchema(PG_CATALOG, "pg_cast", (schema, rows) -> casts(schema, rows));
     }
@@ -96,31 +88,6 @@ public final class RoutineFamily {
                     .set("prokind", "f")
                     .set("proisstrict", function.strict())
                     .set("provolatile", function.volatility());
-        }
-    }
-
-    /// Lists the functions that an extension keeps from PUBLIC. `pg_dump` writes the difference
-    /// between these grants and the current ones.
-    private static void initialPrivileges(Schema schema, RowSet rows) {
-        for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
-            Map<Long, String> names = new TreeMap<>();
-            ExtensionFunction.allOf(extension, schema)
-                    .forEach(each -> names.put((long) each.oid(), each.routine().name()));
-            extension.members().stream()
-                    .map(schema::routine)
-                    .filter(Objects::nonNull)
-                    .forEach(each -> names.put(each.oid(), each.name()));
-            names.values().retainAll(AvailableExtension.of(extension).privateFunctions());
-            for (long oid : names.keySet()) {
-                rows.row()
-                        .set("objoid", oid)
-                        .set("classoid", CommentTarget.ROUTINE)
-                        .set("objsubid", 0)
-                        .set("privtype", "e")
-                        .set(
-                                "initprivs",
-                                RoleFamily.items(schema, Acls.ofPrivateFunction(Oids.SUPERUSER)));
-            }
         }
     }
 
