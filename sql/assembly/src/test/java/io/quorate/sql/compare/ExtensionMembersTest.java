@@ -51,7 +51,7 @@ final class ExtensionMembersTest {
     @Test
     void theExtensionsOfPostgresAreWholeOrListed() throws Exception {
         try (PostgresServer server =
-                PostgresServer.startPreloading("pg_stat_statements,pg_trgm,plpgsql")) {
+                PostgresServer.startPreloading("pg_stat_statements,pg_trgm")) {
             compare(
                     server,
                     EnumSet.complementOf(
@@ -87,6 +87,8 @@ final class ExtensionMembersTest {
                         new LoneNode()
                                 .engine()
                                 .open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
+            // The script of another extension may load it.
+            postgres.transcribe("LOAD 'plpgsql'");
             Set<String> core = objects(postgres::transcribe);
             for (AvailableExtension extension : extensions) {
                 String name = extension.sqlName();
