@@ -56,6 +56,15 @@ public final class PostgresServer implements AutoCloseable {
         return server;
     }
 
+    /// Starts a server that has loaded libraries, and so has their settings.
+    static PostgresServer startPreloading(String libraries)
+            throws IOException, InterruptedException {
+        PostgresServer server = create(REFERENCE, "quorate");
+        server.furtherOptions = " -c shared_preload_libraries=" + libraries;
+        server.control("start");
+        return server;
+    }
+
     /// Starts a server whose pgcrypto has Blowfish, CAST5 and DES, which OpenSSL keeps in its legacy provider.
     public static PostgresServer startWithLegacyCiphers(int major)
             throws IOException, InterruptedException {

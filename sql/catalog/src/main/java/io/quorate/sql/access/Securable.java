@@ -16,6 +16,8 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +57,15 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                 routine.kind().noun(),
                 routine.schema(),
                 routine.name());
+    }
+
+    public static Securable of(ExtensionFunction function) {
+        return new Securable(
+                Kind.FUNCTION,
+                function.oid(),
+                function.kind().noun(),
+                function.namespace(),
+                function.routine().name());
     }
 
     public static Securable of(NamespaceDescriptor namespace) {
@@ -106,7 +117,17 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                                 .filter(each -> isWanted.test(each.catalogKind())),
                         schema);
         schema.systemViewsWithRights().forEach(view -> all.add(of(view)));
+        schema.database().extensions().forEach(each -> all.addAll(functionsOf(each, schema)));
         return all;
+    }
+
+    /// Returns the built-in functions of an extension that have a stored owner or grants.
+    public static List<Securable> functionsOf(
+            DatabaseDescriptor.Extension extension, Schema schema) {
+        return ExtensionFunction.allOf(extension, schema).stream()
+                .filter(each -> schema.rights(each.oid()) != null)
+                .map(Securable::of)
+                .toList();
     }
 
     /// The objects that have owners and are not temporary, each table followed by its partitions in shared storage.
@@ -153,6 +174,18 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         Set<Long> oids = new TreeSet<>(also);
         after.changesSince(before).forEach(change -> oids.add(change.key()));
         return oids.stream().map(after::get).filter(Objects::nonNull).toList();
+    }
+
+    /// Returns the address of an object in a database. A partition in shared storage, a system
+    /// relation and a built-in function of an extension have no descriptor.
+    public CommentTarget address(Schema schema) {
+        CatalogObject found = schema.object(oid);
+        return found != null
+                ? found.address()
+                : new CommentTarget(
+                        kind == Kind.FUNCTION ? CommentTarget.ROUTINE : CommentTarget.RELATION,
+                        oid,
+                        0);
     }
 
     /// A temporary object has no stored owner: it belongs to its session, whatever role that has.

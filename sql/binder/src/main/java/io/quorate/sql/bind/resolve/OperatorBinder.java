@@ -279,7 +279,9 @@ public final class OperatorBinder {
                                         this::exists,
                                         coercer.rules()),
                         position);
-        return Callee.of(binding.revised().of(resolved));
+        Callee callee = Callee.of(binding.revised().of(resolved));
+        // A comparison that the binder adds by itself needs no privilege.
+        return routines == null ? callee : ExtensionCalls.bind(callee, binding, place);
     }
 
     private static List<SqlType> typesOf(List<Operand> operands) {

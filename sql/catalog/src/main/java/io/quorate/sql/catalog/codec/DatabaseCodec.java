@@ -8,6 +8,7 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor.AlteredFunction;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.TextSearchDescriptor;
@@ -15,6 +16,7 @@ import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +27,9 @@ public final class DatabaseCodec {
     /// Of a database that has another [PostgresVersion] than the default, from cluster version 5 on.
     private static final int WITH_POSTGRES_VERSION = 2;
 
-    /// Of a database that has another [ValuesVersion] than the default, from cluster version 6 on.
-    private static final int WITH_VALUES_VERSION = 3;
+    /// Of a database with another [ValuesVersion] than the default, or with altered functions of
+    /// extensions, from cluster version 6 on.
+    private static final int EXTENDED = 3;
 
     private static final Codec<Replication.Identity> IDENTITY =
             Codecs.record(Replication.Identity.class).with("kind", PartCodecs.LETTER);
@@ -38,7 +41,13 @@ public final class DatabaseCodec {
             Codecs.list(TextSearchDescriptor.class);
 
     private static final Codec<Extension> EXTENSION_HEAD =
-            Codecs.record(Extension.class).without("members", List.of());
+            Codecs.record(Extension.class)
+                    .without("members", List.of())
+                    .without("altered", List.of());
+    private static final Codec<List<AlteredFunction>> ALTERED =
+            Codecs.list(
+                    Codecs.record(AlteredFunction.class)
+                            .with("attributes", RoutineCodec.ATTRIBUTES));
     private static final Codec<List<Long>> MEMBERS = Codecs.list(Long.class);
     private static final Codec<Extension> EXTENSION =
             Codecs.of(DatabaseCodec::writeExtension, DatabaseCodec::readExtension);
@@ -58,8 +67,13 @@ public final class DatabaseCodec {
     /// @param database null for the row that hides a dropped initial database
     public static ByteSlice write(@Nullable DatabaseDescriptor database) {
         ByteWriter out = new ByteWriter(64);
-        if (database != null && database.valuesVersion() != ValuesVersion.DEFAULT) {
-            out.putByte(WITH_VALUES_VERSION);
+        boolean isExtended =
+                database != null
+                        && (database.valuesVersion() != ValuesVersion.DEFAULT
+                                || database.extensions().stream()
+                                        .anyMatch(each -> !each.altered().isEmpty()));
+        if (database != null && isExtended) {
+            out.putByte(EXTENDED);
             out.putByte(database.postgresVersion().major());
             out.putByte(database.valuesVersion().major());
         } else if (database == null || database.postgresVersion() == PostgresVersion.DEFAULT) {
@@ -73,6 +87,9 @@ public final class DatabaseCodec {
             return out.toSlice();
         }
         HEAD.write(database, out);
+        if (isExtended) {
+            database.extensions().forEach(each -> ALTERED.write(each.altered(), out));
+        }
         boolean hasLocale = !database.locale().equals(DatabaseLocale.C);
         boolean replicates = !database.replication().equals(Replication.NONE);
         if (hasLocale || replicates || !database.searchConfigurations().isEmpty()) {
@@ -91,14 +108,14 @@ public final class DatabaseCodec {
     public static @Nullable DatabaseDescriptor read(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
-        if (version < VERSION || version > WITH_VALUES_VERSION) {
+        if (version < VERSION || version > EXTENDED) {
             throw new CorruptBytes(
                     "a database of version " + version + ", this release reads 1 to 3");
         }
         PostgresVersion presented =
                 version == VERSION ? PostgresVersion.DEFAULT : PostgresVersion.of(in.getByte());
         ValuesVersion computed =
-                version == WITH_VALUES_VERSION
+                version == EXTENDED
                         ? ValuesVersion.of(in.getByte())
                         : ValuesVersion.DEFAULT;
         if (presented == null || computed == null) {
@@ -108,6 +125,11 @@ public final class DatabaseCodec {
             return null;
         }
         DatabaseDescriptor head = HEAD.read(in).with(presented).with(computed);
+        if (version == EXTENDED) {
+            List<Extension> extensions = new ArrayList<>();
+            head.extensions().forEach(each -> extensions.add(each.withAltered(ALTERED.read(in))));
+            head = RecordCopy.of(head).set(DatabaseDescriptor::extensions).to(extensions).build();
+        }
         return in.remaining() == 0
                 ? head
                 : RecordCopy.of(head)

@@ -205,13 +205,7 @@ public final class Ownership {
                 for (Securable object : ownedBy(role, schema)) {
                     if (object.kind() != Kind.DATABASE
                             && !(schema.object(object.oid()) instanceof Subscription)) {
-                        CatalogObject found = schema.object(object.oid());
-                        dropped.put(
-                                object.oid(),
-                                found != null
-                                        ? found.address()
-                                        : new CommentTarget(
-                                                CommentTarget.RELATION, object.oid(), 0));
+                        dropped.put(object.oid(), object.address(schema));
                     }
                 }
                 revokeAll(role.oid(), session);

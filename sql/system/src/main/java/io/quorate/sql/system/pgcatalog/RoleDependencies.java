@@ -3,7 +3,6 @@ package io.quorate.sql.system.pgcatalog;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
-import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -60,12 +59,12 @@ final class RoleDependencies {
     }
 
     private void addObject(Securable object, Schema schema) {
-        CatalogObject stored =
+        CommentTarget address =
                 object.kind() == RightsDescriptor.Kind.DATABASE
-                        ? schema.database()
-                        : schema.object(object.oid());
+                        ? schema.database().address()
+                        : object.address(schema);
         addRights(
-                stored == null ? CommentTarget.RELATION : stored.address().classOid(),
+                address.classOid(),
                 object.oid(),
                 Acls.owner(schema, object.oid()),
                 Acls.grants(schema, object));

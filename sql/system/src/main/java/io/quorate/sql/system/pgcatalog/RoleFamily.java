@@ -7,12 +7,15 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RestorableMemberships;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.ScramVerifier;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
@@ -27,6 +30,7 @@ import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -215,6 +219,29 @@ public final class RoleFamily {
                         .set("classoid", CommentTarget.RELATION)
                         .set("privtype", "i")
                         .set("initprivs", items(schema, grants));
+            }
+        }
+        initialRightsOfExtensions(schema, rows);
+    }
+
+    /// Lists the functions that an extension keeps from PUBLIC.
+    private static void initialRightsOfExtensions(Schema schema, RowSet rows) {
+        for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
+            Map<Long, String> names = new TreeMap<>();
+            ExtensionFunction.allOf(extension, schema)
+                    .forEach(each -> names.put((long) each.oid(), each.routine().name()));
+            extension.members().stream()
+                    .map(schema::routine)
+                    .filter(Objects::nonNull)
+                    .forEach(each -> names.put(each.oid(), each.name()));
+            names.values().retainAll(AvailableExtension.of(extension).privateFunctions());
+            for (long oid : names.keySet()) {
+                rows.row()
+                        .set("objoid", oid)
+                        .set("classoid", CommentTarget.ROUTINE)
+                        .set("objsubid", 0)
+                        .set("privtype", "e")
+                        .set("initprivs", items(schema, Acls.ofPrivateFunction(Oids.SUPERUSER)));
             }
         }
     }

@@ -4,6 +4,7 @@ import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.Routine;
@@ -74,6 +75,11 @@ public final class RoutineFamily {
                 }
                 case AggregateFunction _ -> row.set("prokind", "a").set("provolatile", "i");
                 case WindowFunction _ -> row.set("prokind", "w").set("provolatile", "i");
+            }
+            ExtensionFunction member = ExtensionFunction.find(routine.oid(), schema);
+            if (member != null) {
+                UserRoutines.setDeclared(
+                        row, member.oid(), member.namespace(), member.attributes(), schema);
             }
         }
         for (SupportFunction function : functions.uncallable()) {
