@@ -203,7 +203,7 @@ public final class ClusterFamily {
                     .set("version", each.version())
                     .set("installed", schema.database().extension(each.sqlName()) != null)
                     .set("superuser", true)
-                    .set("trusted", each != AvailableExtension.PG_CRON)
+                    .set("trusted", !each.needsSuperuser())
                     .set("relocatable", isRelocatable(each))
                     .set("schema", isRelocatable(each) ? null : PG_CATALOG)
                     .set("comment", each.comment());
