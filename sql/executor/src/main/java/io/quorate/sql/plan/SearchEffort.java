@@ -7,11 +7,11 @@ import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.row.VectorEntries;
 import java.util.regex.Pattern;
 
-/// Translates pgvector's settings into the numbers of partitions and candidates of a search. Both grow with its *depth*: the number
+/// Translates pgvector's settings into the numbers of postings and candidates of a search. Both grow with its *depth*: the number
 /// of nearest rows that it is to find before any filter.
 ///
 /// @param breadth `hnsw.ef_search`
-/// @param fractionMin the least fraction of the partitions to probe
+/// @param fractionMin the least fraction of the postings to rank
 
 public record SearchEffort(int breadth, double fractionMin) {
     public static final SearchEffort DEFAULT = new SearchEffort(40, 0);
@@ -25,10 +25,10 @@ public record SearchEffort(int breadth, double fractionMin) {
     private static final String PROBES = "ivfflat.probes";
     private static final Pattern COUNT = Pattern.compile("\\d{1,5}");
     private static final int DEFAULT_LISTS = 100;
-    private static final double PROBES_PER_BREADTH = 1.5;
+    private static final double POSTINGS_PER_BREADTH = 1.5;
 
-    /// With more partitions than this, the probes grow with their square root.
-    private static final double USUAL_PARTITIONS = 1_000;
+    /// A smaller index is searched as if it had this many rows.
+    private static final long ROWS_MIN = 10_000;
 
     public static SearchEffort of(IndexDescriptor index, CallContext session) {
         IndexAttribute.Vector vector = VectorEntries.attributeOf(index);
@@ -61,8 +61,10 @@ public record SearchEffort(int breadth, double fractionMin) {
         return 2 * depth + breadth / 4.0;
     }
 
-    public double probes(double depth, int partitions) {
-        double growth = depth / DEPTH_MIN * Math.max(1, partitions / USUAL_PARTITIONS);
-        return Math.max(fractionMin * partitions, PROBES_PER_BREADTH * breadth * Math.sqrt(growth));
+    /// Returns how many postings a search ranks in an index of this many rows. On real embeddings,
+    /// the recall stays about the same if they grow with the square root of the rows.
+    public double postings(double depth, long rows) {
+        double growth = Math.sqrt(depth / DEPTH_MIN * Math.max(ROWS_MIN, rows));
+        return Math.max(fractionMin * rows, POSTINGS_PER_BREADTH * breadth * growth);
     }
 }

@@ -57,6 +57,16 @@ final class VectorRecallTest {
         t.run("RESET hnsw.ef_search");
     }
 
+    /// The best rows are long vectors, whose centroids may point anywhere.
+    @Test
+    @LongTier
+    void isHighForTheInnerProductOfVectorsWithUnequalLengths() {
+        t.insert(ROWS);
+        t.run("UPDATE t SET v = v * array_fill(1000 * power(id, -0.7), '{32}')::vector");
+        t.run("CREATE INDEX ON t USING hnsw (v vector_ip_ops); SET hnsw.ef_search = 5");
+        assertThat(t.recall("v <#> '%s'", 30)).isGreaterThan(0.95);
+    }
+
     @Test
     void isHighForEveryDistance() {
         t.insert(Tier.size(300, 600));

@@ -34,6 +34,9 @@ public final class CandidateSearch {
     private final float[] rotatedQuery;
     private final List<Partition> nearestFirst;
 
+    /// The number of postings in all partitions.
+    private final long postings;
+
     /// The best of the queued and the unassigned entries.
     private final Ranking unpartitioned = new Ranking(SearchEffort.CANDIDATES_MAX);
 
@@ -83,7 +86,8 @@ public final class CandidateSearch {
         if (unassignedFrom != null) {
             stored.forEach(stored.keys().entriesFrom(unassignedFrom), rank);
         }
-        nearestFirst = directory.sortedBy(centroid -> space.score(rotatedQuery, centroid));
+        nearestFirst = directory.inProbeOrder(space, rotatedQuery);
+        postings = directory.postings();
     }
 
     /// The candidates for the nearest `depth` rows; null if they would be too many.
@@ -98,9 +102,9 @@ public final class CandidateSearch {
         Ranking ranking = new Ranking(count);
         ranking.offerAll(unpartitioned);
         List<Partition> uncached = new ArrayList<>();
-        double probesLeft = effort.probes(depth, nearestFirst.size());
-        long postingsLeft = (long) POSTINGS_PER_CANDIDATE_MIN * count;
-        for (int i = 0; i < nearestFirst.size() && (probesLeft > 0 || postingsLeft > 0); i++) {
+        double postingsLeft =
+                Math.max(effort.postings(depth, postings), POSTINGS_PER_CANDIDATE_MIN * count);
+        for (int i = 0; i < nearestFirst.size() && postingsLeft > 0; i++) {
             Cancellation.step();
             Partition partition = nearestFirst.get(i);
             PostingBlock block = cache.postings(stored.keys(), partition);
@@ -109,7 +113,6 @@ public final class CandidateSearch {
             } else {
                 block.rank(space, rotatedQuery, partition.centroid(), ranking);
             }
-            probesLeft--;
             postingsLeft -= partition.size();
         }
         stored.readPostings(

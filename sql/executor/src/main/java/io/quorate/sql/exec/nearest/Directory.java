@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.LongFunction;
 import java.util.function.ToDoubleFunction;
 
@@ -15,11 +16,24 @@ import java.util.function.ToDoubleFunction;
 ///
 /// @param partitions by ascending id
 /// @param readAt a snapshot that has this version
-
-record Directory(Head head, List<Partition> partitions, Timestamp readAt) {
+/// @param centroidNorms the length of each partition's centroid
+@SuppressWarnings("ArrayRecordComponent") // Directories are compared by their versions.
+record Directory(Head head, List<Partition> partitions, Timestamp readAt, float[] centroidNorms) {
     static final Directory EMPTY = new Directory(Head.ABSENT, List.of(), Timestamp.ZERO);
 
     private static final int PARTITION_BYTES = 64;
+
+    Directory(Head head, List<Partition> partitions, Timestamp readAt) {
+        this(head, partitions, readAt, new float[partitions.size()]);
+        for (int i = 0; i < centroidNorms.length; i++) {
+            centroidNorms[i] = VectorSpace.normOf(partitions.get(i).centroid());
+        }
+    }
+
+    /// Counts the postings of all partitions.
+    long postings() {
+        return partitions.stream().mapToLong(Partition::size).sum();
+    }
 
     long heapBytes() {
         return partitions.isEmpty()
@@ -29,12 +43,26 @@ record Directory(Head head, List<Partition> partitions, Timestamp readAt) {
                                 + (long) Float.BYTES * partitions.getFirst().centroid().length);
     }
 
+    /// Sorts the partitions for a search, with those first that most likely hold the nearest rows.
+    ///
+    /// @param query a rotated point
+    List<Partition> inProbeOrder(VectorSpace space, float[] query) {
+        float queryNorm = VectorSpace.normOf(query);
+        return sortedByPosition(
+                i ->
+                        space.partitionScore(
+                                query, queryNorm, partitions.get(i).centroid(), centroidNorms[i]));
+    }
+
     /// The partitions by the ascending scores of their centroids.
     List<Partition> sortedBy(ToDoubleFunction<float[]> score) {
+        return sortedByPosition(i -> score.applyAsDouble(partitions.get(i).centroid()));
+    }
+
+    private List<Partition> sortedByPosition(IntToDoubleFunction score) {
         long[] order = new long[partitions.size()];
         for (int i = 0; i < order.length; i++) {
-            int bits =
-                    Float.floatToIntBits((float) score.applyAsDouble(partitions.get(i).centroid()));
+            int bits = Float.floatToIntBits((float) score.applyAsDouble(i));
             // Negative floats sort as integers once their magnitude is inverted.
             order[i] = ((long) (bits < 0 ? bits ^ Integer.MAX_VALUE : bits) << Integer.SIZE) | i;
         }

@@ -24,6 +24,10 @@ final class VectorSpace {
 
     private static final int ROTATION_ROUNDS = 4;
 
+    /// By how many standard deviations a partition's best inner product is expected to exceed that
+    /// of its centroid.
+    private static final double PRODUCT_DEVIATIONS = 2;
+
     private final SqlType type;
     private final Distance distance;
     private final int width;
@@ -66,6 +70,29 @@ final class VectorSpace {
         return ranksByProduct()
                 ? -FloatKernels.dot(query, point)
                 : FloatKernels.squaredDistance(query, point);
+    }
+
+    /// Scores a partition by its centroid. The score is smaller if the partition is more likely to
+    /// hold the nearest points, and is comparable only with the scores of other partitions.
+    ///
+    /// - For the cosine only the centroid's direction counts. The mean of scattered unit vectors is
+    ///   short, which says nothing about how near the best of them is.
+    /// - For the inner product, a partition of long vectors gets a bonus, since their products
+    ///   scatter widely around the centroid's. The centroid's length stands in for the spread of its
+    ///   partition, which the directory does not store.
+    double partitionScore(float[] query, float queryNorm, float[] centroid, float centroidNorm) {
+        if (distance == Distance.COSINE) {
+            return centroidNorm == 0 ? 0 : -FloatKernels.dot(query, centroid) / centroidNorm;
+        }
+        if (ranksByProduct()) {
+            double deviation = (double) queryNorm * centroidNorm / Math.sqrt(type.typmod());
+            return score(query, centroid) - PRODUCT_DEVIATIONS * deviation;
+        }
+        return score(query, centroid);
+    }
+
+    static float normOf(float[] point) {
+        return (float) Math.sqrt(FloatKernels.dot(point, point));
     }
 
     float[] pointOfEntry(ByteSlice value) {
