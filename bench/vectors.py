@@ -1,6 +1,7 @@
 """The steps of vectors.sh, which sets their variables. Usage: vectors.py FOLDER STEP [SIDE PORT]."""
 
 import collections
+import math
 import os
 import statistics
 import struct
@@ -18,16 +19,25 @@ ROWS, DIMENSIONS, QUERIES, CLIENTS, ROUNDS = (
 )
 RECALL, SECONDS, WARM_UP = (float(os.environ[name]) for name in ("RECALL", "SECONDS_PER_RUN", "WARM_UP_SECONDS"))
 WORK = Path(sys.argv[1])
-SPARE = ROWS // 2  # vectors for later inserts
+STEADY_RATE = float(os.environ["INSERTS_PER_SECOND"])
+# The vectors after the first ROWS: for the inserts beside searches, and for the steps that only write.
+STEADY = math.ceil(STEADY_RATE * WARM_UP) + ROUNDS * math.ceil(STEADY_RATE * SECONDS)
+SPARE = 0 if os.environ["MEASURE"] == "searches" else ROWS // 2
 NEAREST = 10
 CLUSTERS, LATENT_DIMENSIONS, NOISE = 200, 32, 0.3
 EF_SEARCH = (10, 12, 15, 20, 25, 30, 40, 50, 60, 80, 100, 125, 150, 200, 250, 300, 400, 500, 700, 1000)
-SEARCH = f"select id from item order by embedding <=> %b limit {NEAREST}"
+PLAIN, THRESHOLD = "searches", "searches with a threshold"
+SEARCHES = {
+    PLAIN: f"select id from item order by embedding <=> %(query)b limit {NEAREST}",
+    THRESHOLD: "select id from item where embedding <=> %(query)b < %(distance)s"
+    f" order by embedding <=> %(query)b limit {NEAREST}",
+}
+PASSING = 3  # half of the queries have at least this many rows within the threshold
 INDEX = "create index nearest on item using hnsw (embedding vector_cosine_ops)"
 
 
 def generate():
-    count = QUERIES + ROWS + SPARE
+    count = QUERIES + ROWS + STEADY + SPARE
     random = numpy.random.default_rng(1)
     if os.environ.get("EMBEDDINGS"):
         vectors = random.permutation(numpy.load(os.environ["EMBEDDINGS"]))[:count].astype("f4")
@@ -41,7 +51,11 @@ def generate():
         latent = normal(CLUSTERS, LATENT_DIMENSIONS)[random.integers(CLUSTERS, size=count)]
         vectors = (latent + normal(count, LATENT_DIMENSIONS)) @ normal(LATENT_DIMENSIONS, DIMENSIONS)
         vectors += NOISE * vectors.std() * normal(count, DIMENSIONS)
-    numpy.save(WORK / "vectors.npy", vectors / numpy.linalg.norm(vectors, axis=1, keepdims=True))
+    vectors /= numpy.linalg.norm(vectors, axis=1, keepdims=True)
+    numpy.save(WORK / "vectors.npy", vectors)
+    similarities = vectors[:QUERIES] @ vectors[QUERIES : QUERIES + ROWS].T
+    threshold = 1 - numpy.median(numpy.partition(similarities, -PASSING)[:, -PASSING])
+    (WORK / "threshold").write_text(str(threshold))
 
 
 def report():
@@ -72,6 +86,7 @@ class Side:
     def __init__(self, name, port):
         self.name, self.port = name, port
         self.queries, self.vectors = numpy.split(numpy.load(WORK / "vectors.npy"), [QUERIES])
+        self.threshold = float((WORK / "threshold").read_text())
         self.session = self.connect()
 
     def load(self):
@@ -96,23 +111,32 @@ class Side:
         self.note("Default recall after the build", self.index_recall(self.truth(0)))
 
     def tune(self):
-        truth = self.truth(0)
-        for ef_search in EF_SEARCH:
-            self.session.execute(f"set hnsw.ef_search = {ef_search}")
-            recall = self.index_recall(truth)
-            if recall >= RECALL:
-                break
-        else:
-            sys.exit(f"{self.name} reaches a recall of only {recall}")
-        (WORK / f"{self.name}.ef_search").write_text(str(ef_search))
-        self.note("hnsw.ef_search of the searches", ef_search)
-        self.note("Recall of the searches", recall)
-        self.search_rate(WARM_UP)
+        for kind in SEARCHES:
+            truth = self.truth(0, kind)
+            for ef_search in EF_SEARCH:
+                self.session.execute(f"set hnsw.ef_search = {ef_search}")
+                recall = self.index_recall(truth, kind)
+                if recall >= RECALL:
+                    break
+            else:
+                sys.exit(f"the {kind} of {self.name} reach a recall of only {recall}")
+            (WORK / f"{self.name} {kind}.ef_search").write_text(str(ef_search))
+            self.note(f"hnsw.ef_search of the {kind}", ef_search)
+            self.note(f"Recall of the {kind}", recall)
+            self.search_rate(WARM_UP / len(SEARCHES), kind)
 
     def search(self):
-        self.session.execute("set hnsw.ef_search = " + (WORK / f"{self.name}.ef_search").read_text())
-        self.require_index()
-        self.note("Searches per second, 1 client", self.search_rate(SECONDS))
+        for kind in SEARCHES:
+            self.use_tuned(kind)
+            self.note(f"{kind.capitalize()} per second, 1 client", self.search_rate(SECONDS, kind))
+
+    def warm_beside_inserts(self):
+        self.rates_beside_inserts(WARM_UP)
+
+    def search_beside_inserts(self):
+        searches, inserts = self.rates_beside_inserts(SECONDS)
+        self.note("Searches beside steady inserts per second, 1 client", searches)
+        self.note(f"Rate of the steady inserts, of {STEADY_RATE:g} wanted", inserts)
 
     def warm_inserts(self):
         self.insert_rate(WARM_UP)
@@ -156,48 +180,77 @@ class Side:
             for out in results, sys.stderr:
                 print(measure, self.name, figure, sep="\t", file=out)
 
-    def truth(self, first):
-        """Returns the nearest ids for each query, among the ROWS that begin with `first`."""
-        similarities = self.queries @ self.vectors[first : first + ROWS].T
-        return [set(first + numpy.argpartition(each, -NEAREST)[-NEAREST:]) for each in similarities]
+    def truth(self, first, kind=PLAIN):
+        """Returns the ids that each query should find, among the ROWS that begin with `first`."""
+        least = 1 - self.threshold if kind == THRESHOLD else -math.inf
+        return [
+            {first + n for n in numpy.argpartition(each, -NEAREST)[-NEAREST:] if each[n] > least}
+            for each in self.queries @ self.vectors[first : first + ROWS].T
+        ]
 
-    def nearest(self, query):
-        return {n for (n,) in self.session.execute(SEARCH, (query,))}
+    def run_search(self, query, kind, prefix=""):
+        return self.session.execute(prefix + SEARCHES[kind], {"query": query, "distance": self.threshold})
 
-    def recall(self, truth):
-        return statistics.mean(len(self.nearest(query) & ids) / NEAREST for query, ids in zip(self.queries, truth))
+    def nearest(self, query, kind):
+        return {n for (n,) in self.run_search(query, kind)}
 
-    def index_recall(self, truth):
-        self.require_index()
-        return self.recall(truth)
+    def recall(self, truth, kind=PLAIN):
+        found = sum(len(self.nearest(query, kind) & ids) for query, ids in zip(self.queries, truth))
+        return found / sum(map(len, truth))
 
-    def require_index(self):
+    def index_recall(self, truth, kind=PLAIN):
+        self.require_index(kind)
+        return self.recall(truth, kind)
+
+    def require_index(self, kind):
         self.session.execute("set enable_seqscan = off")
-        plan = self.session.execute("explain " + SEARCH, (self.queries[0],)).fetchall()
+        plan = self.run_search(self.queries[0], kind, "explain ").fetchall()
         if "using nearest" not in str(plan):
             sys.exit(f"{self.name} does not use the index: {plan}")
 
-    def search_rate(self, seconds):
+    def use_tuned(self, kind):
+        self.session.execute("set hnsw.ef_search = " + (WORK / f"{self.name} {kind}.ef_search").read_text())
+        self.require_index(kind)
+
+    def search_rate(self, seconds, kind=PLAIN):
         began, count = time.monotonic(), 0
         while time.monotonic() < began + seconds:
-            self.nearest(self.queries[count % QUERIES])
+            self.nearest(self.queries[count % QUERIES], kind)
             count += 1
         return count / (time.monotonic() - began)
 
+    def rates_beside_inserts(self, seconds):
+        """Returns the searches and the inserts per second, while the inserts keep to STEADY_RATE if they can."""
+        self.use_tuned(PLAIN)
+        first = self.next_id()
+        ids = range(first, first + math.ceil(STEADY_RATE * seconds))
+        with ThreadPoolExecutor(1) as thread:
+            sessions = [self.connect() for _ in range(CLIENTS)]
+            inserts = thread.submit(self.insert_with, sessions, ids, seconds, 1 / STEADY_RATE)
+            return self.search_rate(seconds), inserts.result()
+
+    def next_id(self):
+        (last,) = self.session.execute("select max(id) from item").fetchone()
+        return last + 1
+
     def insert_rate(self, seconds):
         """Inserts until the time or this round's share of the spare vectors is used up."""
-        (first,) = self.session.execute("select max(id) + 1 from item").fetchone()
+        first = self.next_id()
         return self.insert_all(range(first, first + SPARE // (ROUNDS + 1)), seconds)
 
     def insert_all(self, ids, seconds=float("inf")):
-        """Inserts each row in its own transaction, from all clients, and returns the rows per second."""
-        sessions = [self.connect() for _ in range(CLIENTS)]
+        return self.insert_with([self.connect() for _ in range(CLIENTS)], ids, seconds, 0)
+
+    def insert_with(self, sessions, ids, seconds, interval):
+        """Inserts each row in its own transaction, one per `interval` at most, and returns the rows per second."""
         began = time.monotonic()
 
         def client(number):
             count = 0
             with sessions[number] as session:
                 for n in ids[number::CLIENTS]:
+                    if interval:
+                        time.sleep(max(0, began + (n - ids[0]) * interval - time.monotonic()))
                     if time.monotonic() >= began + seconds:
                         break
                     session.execute("insert into item values (%s::int, %b)", (n, self.vectors[n]))
