@@ -39,6 +39,7 @@ import io.quorate.sql.ddl.schema.ReferenceCatalog;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.ddl.vector.VectorBackpressure;
 import io.quorate.sql.ddl.vector.VectorIndexJobs;
 import io.quorate.sql.exec.RowClosures;
 import io.quorate.sql.exec.spill.NodeMemory;
@@ -440,6 +441,8 @@ public final class QuorateSql
         components.start(jobs()::start, jobs()::stop);
         components.start(services.usage()::start, services.usage()::stop);
         components.start(statistics::start, statistics::stop);
+        VectorBackpressure backpressure = services.execution().backpressure();
+        components.start(backpressure::start, backpressure::stop);
         components.start(delegates::start, delegates::close);
         UpgradeSessions upgrading = new UpgradeSessions(env, locks, jobs(), background);
         jobs().schedule(new BackgroundUpgrade(schemas, statistics, upgrading));

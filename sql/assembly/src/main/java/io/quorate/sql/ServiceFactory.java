@@ -19,6 +19,7 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.ClusterUsage;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.ddl.statistics.TableSampler;
+import io.quorate.sql.ddl.vector.VectorBackpressure;
 import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.distributed.ClusterStages;
 import io.quorate.sql.exec.spill.NodeMemory;
@@ -153,7 +154,7 @@ record ServiceFactory(
                         system,
                         cluster,
                         planning,
-                        new Execution(memory, queue, files, stages),
+                        new Execution(memory, queue, files, stages, new VectorBackpressure(schemas)),
                         new Coordination(sessions, locks, notifications),
                         feed,
                         sequences,

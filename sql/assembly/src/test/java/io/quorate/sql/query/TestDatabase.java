@@ -21,6 +21,7 @@ import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.runtime.IndexBackpressure;
 import io.quorate.sql.exec.runtime.OnDemandLocks;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
@@ -187,6 +188,7 @@ final class TestDatabase {
                 null,
                 null,
                 OnDemandLocks.NONE,
+                IndexBackpressure.NONE,
                 null,
                 new UsageTally(),
                 VersionRange.SUPPORTED.oldest());

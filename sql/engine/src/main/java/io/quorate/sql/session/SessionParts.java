@@ -208,6 +208,7 @@ final class SessionParts implements AutoCloseable {
                                 session,
                                 new SlotFunctions(services.feed().log(), slots)),
                         services.coordination().locks(),
+                        services.execution().backpressure(),
                         systemViews(services, session, named, cursors),
                         this::bodies,
                         routines,

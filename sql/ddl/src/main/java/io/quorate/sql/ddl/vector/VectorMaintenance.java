@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.exec.nearest.Rebalancer;
+import io.quorate.sql.row.VectorKeys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -17,6 +18,7 @@ import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.OwnTransactions;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the steps of a [Rebalancer] for one index, each in a transaction of its own. It locks no
 /// table.
@@ -59,18 +61,41 @@ public final class VectorMaintenance {
         }
     }
 
+    /// Whether the queue has at least this many committed records, and no schema change keeps steps
+    /// from draining them.
+    boolean hasBacklog(int records) {
+        if (writableTable() == null) {
+            return false;
+        }
+        InternalTransaction reader = schemas.begin(true);
+        try {
+            return Rebalancer.countQueued(reader.statement(), new VectorKeys(table, index), records)
+                    == records;
+        } finally {
+            reader.rollback();
+        }
+    }
+
     /// Runs a step under the schema lease, as any writer of the table does. Returns whether another may follow.
     boolean stepIfCurrent(Timestamp until) {
-        TableDescriptor current = schemas.catalog().table(table.oid());
-        if (current == null
-                || current.writesBlocked()
-                || !current.acceptsWritesOf(table.version())
-                || !current.secondary().contains(index)) {
+        TableDescriptor current = writableTable();
+        if (current == null) {
             return false;
         }
         SchemaPin pin = new SchemaPin();
         pin.add(current);
         return step(until, pin);
+    }
+
+    /// Returns the table's present definition, or null if a schema change is in the way of a step.
+    private @Nullable TableDescriptor writableTable() {
+        TableDescriptor current = schemas.catalog().table(table.oid());
+        return current == null
+                        || current.writesBlocked()
+                        || !current.acceptsWritesOf(table.version())
+                        || !current.secondary().contains(index)
+                ? null
+                : current;
     }
 
     /// A step that lost a conflict, or whose outcome is unknown, needs no repair: the next one starts from what is stored.

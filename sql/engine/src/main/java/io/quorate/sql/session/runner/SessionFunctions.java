@@ -3,6 +3,7 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.env.Env;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.exec.runtime.IndexBackpressure;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.plan.explain.CallerMeter;
 import io.quorate.sql.session.largeobject.SessionLargeObjects;
@@ -24,6 +25,7 @@ public record SessionFunctions(
         SessionSignals signals,
         CatalogCalls catalog,
         ClusterLocks locks,
+        IndexBackpressure backpressure,
         Function<Schema, SystemContext> systemViews,
         Supplier<Bodies> bodies,
         SessionRoutines routines,

@@ -137,6 +137,7 @@ public final class StatementContext implements AutoCloseable {
                 keyMeter,
                 stages,
                 runLocks,
+                functions.backpressure(),
                 functions.session().transactions().captured(),
                 // Rows that a schema change moves are not new.
                 firesTriggers ? functions.session().usage().tally() : new UsageTally(),

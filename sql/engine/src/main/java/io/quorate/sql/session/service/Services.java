@@ -6,6 +6,7 @@ import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.ClusterUsage;
+import io.quorate.sql.ddl.vector.VectorBackpressure;
 import io.quorate.sql.exec.distributed.ClusterStages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
@@ -45,9 +46,14 @@ public record Services(
     /// Turns syntax trees into plans, and keeps those.
     public record Planning(Binder binder, Planner planner, PlanCache plans) {}
 
-    /// Holds the rows of running plans, queues large ones, and runs their stages on other nodes.
+    /// Holds the rows of running plans, queues large ones, runs their stages on other nodes, and
+    /// paces the writers of vector indexes.
     public record Execution(
-            NodeMemory memory, MemoryQueue queue, TemporaryFiles files, ClusterStages stages) {}
+            NodeMemory memory,
+            MemoryQueue queue,
+            TemporaryFiles files,
+            ClusterStages stages,
+            VectorBackpressure backpressure) {}
 
     /// Connects a session with the other sessions of the cluster.
     public record Coordination(

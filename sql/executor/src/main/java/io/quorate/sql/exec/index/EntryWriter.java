@@ -208,9 +208,13 @@ public final class EntryWriter {
 
     /// Records a changed entry in the queue of a vector index. The key has this transaction's
     /// start, so it conflicts with nothing. The index of a temporary table is never partitioned,
-    /// and needs no queue.
+    /// and needs no queue. An unfinished index is neither searched nor maintained, so its writers
+    /// are not slowed down.
     private void enqueue(IndexDescriptor index, ByteSlice value, ByteSlice rowKey) {
         if (index.offers(Capability.NEAREST_SEARCH) && !Schema.isTemporary(table.schema())) {
+            if (index.isValid()) {
+                frame.context().backpressure().admit(table, index);
+            }
             ByteSlice key =
                     new VectorKeys(table, index)
                             .key(

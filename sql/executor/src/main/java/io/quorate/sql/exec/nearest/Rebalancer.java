@@ -11,6 +11,7 @@ import io.quorate.sql.exec.nearest.PartitionWriter.Member;
 import io.quorate.sql.row.VectorKeys;
 import io.quorate.sql.row.VectorKeys.Section;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
@@ -59,6 +60,17 @@ public final class Rebalancer {
             }
         }
         return due;
+    }
+
+    /// Counts the records of an index's queue, up to a maximum.
+    public static int countQueued(StatementAccess statement, VectorKeys keys, int recordsMax) {
+        try (RowCursor queue = statement.scan(keys.range(Section.QUEUE), false, recordsMax)) {
+            int count = 0;
+            while (count < recordsMax && queue.next() != null) {
+                count++;
+            }
+            return count;
+        }
     }
 
     /// Makes the writes of the next step, which the caller commits. Returns false if nothing is left to do.

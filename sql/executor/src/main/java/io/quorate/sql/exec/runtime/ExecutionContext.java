@@ -44,6 +44,7 @@ public record ExecutionContext(
         @Nullable Meter keyMeter,
         @Nullable Stages stages,
         OnDemandLocks onDemandLocks,
+        IndexBackpressure backpressure,
         @Nullable CapturedChanges captured,
         UsageTally usage,
         int clusterVersion) {
@@ -84,6 +85,7 @@ public record ExecutionContext(
                 null,
                 null,
                 OnDemandLocks.NONE,
+                IndexBackpressure.NONE,
                 null,
                 new UsageTally(),
                 VersionRange.SUPPORTED.oldest());
@@ -102,6 +104,7 @@ public record ExecutionContext(
                 keyMeter,
                 stages,
                 onDemandLocks,
+                backpressure,
                 captured,
                 usage,
                 clusterVersion);
@@ -120,6 +123,7 @@ public record ExecutionContext(
                 keyMeter,
                 stages,
                 onDemandLocks,
+                backpressure,
                 captured,
                 usage,
                 clusterVersion);
