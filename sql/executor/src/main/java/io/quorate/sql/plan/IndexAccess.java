@@ -39,15 +39,21 @@ public record IndexAccess(
         UNION,
         /// A search alone, which gives its rows in ascending order of their keys.
         TERMS,
-        /// All rows, in approximate order of a distance.
+        /// The rows that a vector index finds, in the order of their distances.
         NEAREST
     }
 
     /// The search of a vector index.
     ///
     /// @param distance between `indexed`, which is over the table's row, and `query`, which needs no row
-    /// @param selectivity the fraction of candidates that are expected to pass the scan's filter
-    public record Nearest(Expr distance, Scalar indexed, Scalar query, double selectivity) {}
+    /// @param measurable whether `indexed` may be computed for a row that fails the scan's filter; null for always
+    /// @param bound null if the filter puts none on the distance
+    public record Nearest(
+            Expr distance,
+            Scalar indexed,
+            Scalar query,
+            @Nullable Scalar measurable,
+            @Nullable DistanceBound bound) {}
 
     public static IndexAccess of(IndexDescriptor index, Nearest nearest) {
         return new IndexAccess(

@@ -79,11 +79,73 @@ final class VectorIndexTest {
                         "v <-> '[1,2,3]'",
                         "v <-> '[1,2,3]' DESC LIMIT 1",
                         "v <=> '[1,2,3]' LIMIT 1",
-                        "v <-> '[1,2,3]', id LIMIT 1")) {
+                        "v <-> '[1,2,3]' LIMIT NULL",
+                        "v <-> '[1,2,3]' OFFSET 5",
+                        "v <-> '[1,2,3]' FOR UPDATE",
+                        "l2_distance(v, '[1,2,3]') LIMIT 1",
+                        "kind, v <-> '[1,2,3]' LIMIT 1")) {
             assertThat(t.answer("EXPLAIN SELECT id FROM t ORDER BY " + order))
                     .contains("Sort")
                     .doesNotContain("Vector Index");
         }
+    }
+
+    @Test
+    void queriesThatNeedAllRowsStayExact() {
+        for (String query :
+                List.of(
+                        "SELECT min(%1$s) FROM t",
+                        "SELECT min(d) FROM (SELECT %1$s d FROM t UNION ALL SELECT %1$s FROM t) s",
+                        "SELECT rank() OVER (ORDER BY %1$s) FROM t",
+                        "SELECT rank() OVER (ORDER BY %1$s) FROM t ORDER BY id LIMIT 1",
+                        "SELECT cume_dist() OVER (ORDER BY %1$s) FROM t ORDER BY %1$s LIMIT 1",
+                        "SELECT count(*) OVER () FROM t ORDER BY %1$s LIMIT 1")) {
+            assertThat(t.answer("EXPLAIN " + query.formatted("v <-> '[1,2,3]'")))
+                    .contains("Scan")
+                    .doesNotContain("Vector Index");
+        }
+    }
+
+    @Test
+    void onlyAnUpperBoundEndsASearch() {
+        for (String condition :
+                List.of(
+                        "%s > 300",
+                        "(%s) * -1 < -300",
+                        "(%s) * (SELECT -1) < -300",
+                        "abs((%s) - 300) < 50",
+                        "%s < 10 OR kind = 3",
+                        "%s < 10 * kind - 600",
+                        "v <-> '[300,0,0]' < 150",
+                        "100 / ((%s) - 200) > 0")) {
+            String filter = condition.formatted("v <-> '[1,2,3]'");
+            assertExact("SELECT id FROM t WHERE " + filter + NEAREST + 3, 3);
+        }
+    }
+
+    @Test
+    void aZeroVectorPassesNoLeastSimilarity() {
+        t.run(
+                """
+                TRUNCATE t; CREATE INDEX ON t USING hnsw (v vector_cosine_ops);
+                INSERT INTO t VALUES (1, 0, '[1,0,0]'), (2, 0, '[0,1,0]'), (3, 0, '[0,0,0]'), (4, 0, NULL); ANALYZE t
+                """);
+        String nearest = " ORDER BY v <=> '[1,0,0]' LIMIT 5";
+        assertThat(t.search("SELECT id FROM t WHERE 1 - (v <=> '[1,0,0]') > 0.9" + nearest))
+                .containsExactly("1");
+        assertThat(t.search("SELECT id FROM t" + nearest)).containsExactly("1", "2", "3", "4");
+    }
+
+    @Test
+    void anIndexedFunctionSeesNoRowThatAPolicyHides() {
+        t.run(
+                """
+                CREATE FUNCTION shown(kind int, v vector) RETURNS vector IMMUTABLE LANGUAGE plpgsql AS
+                'BEGIN IF current_user = ''r'' AND kind <> 9 THEN RAISE ''hidden''; END IF; RETURN v; END';
+                CREATE INDEX ON t USING hnsw ((shown(kind, v)::vector(3)) vector_l2_ops);
+                CREATE ROLE r; GRANT SELECT ON t TO r; ALTER TABLE t ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON t USING (kind = 9); SET ROLE r
+                """);
+        assertExact("SELECT id FROM t ORDER BY shown(kind, v)::vector(3) <-> '[1,2,3]' LIMIT 3", 3);
     }
 
     @Test
@@ -119,6 +181,9 @@ final class VectorIndexTest {
                 """);
         for (String table : List.of("p", "own", "t")) {
             assertExact("SELECT id FROM " + table + NEAREST + 10, 10);
+            assertExact("SELECT id FROM " + table + " ORDER BY v <-> '[1,2,3]', id LIMIT 3 FOR UPDATE", 3);
+            String bounded = "SELECT id FROM " + table + " WHERE v <-> '[1,2,3]' < 40" + NEAREST + 50;
+            assertThat(t.search(bounded)).hasSizeBetween(1, 49).isEqualTo(t.exact(bounded));
             t.run("VACUUM " + table);
             assertExact("SELECT id FROM " + table + NEAREST + 10, 10);
             t.run(

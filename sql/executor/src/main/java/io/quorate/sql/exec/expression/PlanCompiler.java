@@ -7,6 +7,7 @@ import io.quorate.sql.exec.runtime.Batching;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Evaluators;
 import io.quorate.sql.plan.ConversionPlan;
+import io.quorate.sql.plan.DistanceBound;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PartitionGuard;
@@ -246,8 +247,13 @@ public final class PlanCompiler {
 
     private PlanCompiler access(IndexAccess access, @Nullable Scalar filter) {
         scalars(access.operands().toList());
-        if (access.nearest() != null) {
-            scalar(access.nearest().indexed());
+        IndexAccess.Nearest nearest = access.nearest();
+        if (nearest != null) {
+            scalar(nearest.indexed()).scalar(nearest.measurable());
+            DistanceBound bound = nearest.bound();
+            if (bound != null) {
+                scalar(bound.condition()).scalars(bound.factors());
+            }
         }
         IndexAccess.Recheck recheck = access.recheck();
         if (recheck != null) {

@@ -37,6 +37,8 @@ public final class Frame {
     /// The one that gave a row last.
     private @Nullable Lookahead lookahead;
 
+    private boolean hasOffset;
+
     private Frame(
             @Nullable Run run,
             CallContext call,
@@ -95,6 +97,15 @@ public final class Frame {
         return lookahead == null || run().view() != null
                 ? null
                 : lookahead.invocationsOf(newArguments, row);
+    }
+
+    public void noteOffset() {
+        hasOffset = true;
+    }
+
+    /// Whether an OFFSET of this invocation skips rows, so that its result may be one of several pages.
+    public boolean hasOffset() {
+        return hasOffset;
     }
 
     void setLookahead(Lookahead newLookahead) {

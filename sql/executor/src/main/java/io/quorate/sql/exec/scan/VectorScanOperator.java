@@ -3,7 +3,9 @@ package io.quorate.sql.exec.scan;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -16,58 +18,100 @@ import io.quorate.sql.exec.runtime.RowOrder;
 import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.exec.spill.Sorter;
+import io.quorate.sql.plan.DistanceBound;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.SearchEffort;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.VectorEntries;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.embedding.Distance;
 import io.quorate.txn.api.Transaction.RowCursor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Returns all rows of a table that pass a filter, in approximate order of their distance from a
-/// vector.
+/// Returns the rows that a vector index finds and a filter passes, in the order of their exact
+/// distances from a vector.
 ///
-/// It reads the rows of the index's candidates, and returns them by their exact distances.
-/// Whenever too few are left, it searches deeper. Once the index or the memory is exhausted, it
-/// scans the table and sorts the remaining rows, which includes those without a distance.
+/// It searches in rounds of growing depth. A round reads the rows of the index's candidates, and
+/// takes the distance of the one at its depth as its *frontier*. The rows up to there are
+/// *settled*: their order is final. A row that a deeper round finds nearer than a settled one is
+/// *late*, and is left out. The rounds do not depend on how many rows are wanted, so all pages of
+/// a query are cut from one sequence.
+///
+/// The scan ends when the frontier is beyond the filter's bound on the distance. If the index
+/// cannot search deeper, or the memory is full, it scans the table for the other rows. Without a
+/// bound it also does that after the index's last row, for the rows that have no distance.
+///
+/// No row is returned before the expected number is settled. If the scan ends short of that and no
+/// OFFSET is skipped, the result has no other pages, and so includes the late rows.
 public final class VectorScanOperator implements Operator {
-    /// The n-th row is returned once this many times n have passed the filter, so that exact distances can correct the estimates.
-    private static final double RERANKED_PER_ROW = 1.5;
+    /// A round settles this many times its depth. Sorts and windows read a row beyond their LIMIT,
+    /// which should not need another round.
+    private static final double SETTLED_PER_DEPTH = 1.2;
 
-    private static final int DEPTH_GROWTH = 4;
-    private static final int SEEN_KEY_BYTES = 96;
+    /// Below this depth rounds grow fourfold, to save round trips. From here on they double, to save rows.
+    private static final int LARGE_DEPTH = 160;
+
+    private static final int SEEN_KEY_BYTES = 120;
+
+    private enum State {
+        SEARCHING,
+        /// The rows that are not yet found need a scan of the table.
+        NEEDS_TABLE,
+        /// No further row can pass the bound.
+        FOUND_ALL
+    }
+
+    private record Found(@Nullable Object[] row, double distance) {}
 
     private final PlanNode.IndexScan node;
     private final IndexAccess.Nearest nearest;
     private final Frame frame;
     private final RowDecoder decoder;
     private final Distance distance;
-
-    /// Orders rows by the distance that is appended to them.
-    private final RowOrder order;
-
-    private final PriorityQueue<@Nullable Object[]> ranked;
-    private final Set<ByteSlice> seen = new HashSet<>();
     private final Account memory;
+
+    private final Deque<Found> settled = new ArrayDeque<>();
+    private final List<Found> unsettled = new ArrayList<>();
+    private final List<Found> late = new ArrayList<>();
+    private final Set<ByteSlice> seen = new HashSet<>();
+
+    /// The distances of all candidates so far, whether or not they pass the filter.
+    private final List<Double> distances = new ArrayList<>();
+
+    private State state = State.NEEDS_TABLE;
+    private double depth = SearchEffort.DEPTH_MIN;
+    private double settledDistanceMax = Double.NEGATIVE_INFINITY;
     private @Nullable Object query;
+    private @Nullable Scalar bound;
     private @Nullable CandidateSearch search;
+
+    /// Decodes the vectors of the candidates that the filter rejects.
+    private @Nullable RowDecoder rejectedDecoder;
+
     private @Nullable Sorter sorter;
+
+    /// The rows after the last round, each followed by its distance and whether it is late.
     private @Nullable RowSource remaining;
+
+    private boolean includesLate;
     private boolean isPruned;
-    private boolean hasAllCandidates;
+    private boolean hasReturned;
     private int expectedRows = 1;
-    private long returnedRows;
-    private double depth;
 
     public VectorScanOperator(PlanNode.IndexScan node, Frame frame) {
         this.node = node;
@@ -75,8 +119,6 @@ public final class VectorScanOperator implements Operator {
         nearest = Check.present(node.access().nearest(), "the scan is of a vector index");
         decoder = new RowDecoder(node.table(), null, node.withKey(), node.filter(), frame);
         distance = VectorEntries.orderingOf(node.access().index()).distance();
-        order = new RowOrder(List.of(new SortKey(decoder.width(), SqlType.FLOAT8, false, false)));
-        ranked = new PriorityQueue<>(order);
         memory = frame.run().workspace().spillable();
     }
 
@@ -94,9 +136,9 @@ public final class VectorScanOperator implements Operator {
         ExecutionContext context = frame.context();
         IndexDescriptor index = node.access().index();
         context.countIndexScans(node.table().table(), index, 1);
-        depth = Math.max(SearchEffort.DEPTH_MIN, expectedRows / nearest.selectivity());
         query = frame.evaluate(nearest.query(), Evaluator.NO_ROW);
         if (query != null) {
+            bound = boundOfRun();
             search =
                     CandidateSearch.start(
                             context.statement(),
@@ -106,6 +148,35 @@ public final class VectorScanOperator implements Operator {
                             SearchEffort.of(index, frame.call()),
                             frame.run().workspace().vectorCache());
         }
+        state = search == null ? State.NEEDS_TABLE : State.SEARCHING;
+    }
+
+    /// Returns the condition of the plan's bound; null if there is none for this run's values.
+    private @Nullable Scalar boundOfRun() {
+        DistanceBound planned = nearest.bound();
+        if (planned == null) {
+            return null;
+        }
+        for (Scalar factor : planned.factors()) {
+            if (DistanceBound.signOf(evaluateAhead(factor, Evaluator.NO_ROW, 0L)) <= 0) {
+                return null;
+            }
+        }
+        return planned.condition();
+    }
+
+    /// Evaluates a part of the filter by itself. Another condition may protect that part from an
+    /// error. If none does, the filter raises the error.
+    private @Nullable Object evaluateAhead(Scalar part, @Nullable Object[] row, Object ifFailed) {
+        try {
+            return frame.evaluate(part, row);
+        } catch (QuorateException failure) {
+            Cancellation.check();
+            if (!part.subplans().isEmpty() || Exprs.callsRoutine(part.expr())) {
+                throw failure;
+            }
+            return ifFailed;
+        }
     }
 
     @Override
@@ -113,49 +184,74 @@ public final class VectorScanOperator implements Operator {
         if (isPruned) {
             return null;
         }
-        while (remaining == null && !hasEnoughRows()) {
-            if (!searchDeeper()) {
+        while (remaining == null && settled.size() < (hasReturned ? 1 : expectedRows)) {
+            if (state == State.SEARCHING) {
+                state = searchDeeper(Check.present(search, "the search has started"));
+            } else {
                 remaining = sortRemaining();
             }
         }
-        returnedRows++;
-        @Nullable Object[] row = remaining == null ? ranked.remove() : remaining.next();
-        return row == null ? null : Arrays.copyOf(row, decoder.width());
+        hasReturned = true;
+        if (remaining == null) {
+            return settled.remove().row();
+        }
+        for (@Nullable Object[] row = remaining.next(); row != null; row = remaining.next()) {
+            if (includesLate || Boolean.FALSE.equals(row[decoder.width() + 1])) {
+                return Arrays.copyOf(row, decoder.width());
+            }
+            Cancellation.step();
+        }
+        return null;
     }
 
-    private boolean hasEnoughRows() {
-        return hasAllCandidates
-                ? !ranked.isEmpty()
-                : returnedRows + ranked.size()
-                        >= RERANKED_PER_ROW * Math.max(expectedRows, returnedRows + 1);
+    /// Runs one round.
+    private State searchDeeper(CandidateSearch index) {
+        CandidateSearch.Candidates candidates = index.find(depth);
+        if (candidates == null || !read(index, candidates)) {
+            return State.NEEDS_TABLE;
+        }
+        int rank = (int) Math.round(SETTLED_PER_DEPTH * depth);
+        depth *= depth < LARGE_DEPTH ? 4 : 2;
+        if (candidates.isAll()) {
+            settle(Double.POSITIVE_INFINITY);
+            return bound == null ? State.NEEDS_TABLE : State.FOUND_ALL;
+        }
+        if (distances.size() < rank) {
+            return State.SEARCHING;
+        }
+        distances.sort(null);
+        double frontier = distances.get(rank - 1);
+        settle(frontier);
+        return bound == null
+                        || Boolean.TRUE.equals(evaluateAhead(bound, new Object[] {frontier}, true))
+                ? State.SEARCHING
+                : State.FOUND_ALL;
     }
 
-    /// Reads the rows of further candidates. Returns false if the table must be scanned instead.
-    private boolean searchDeeper() {
-        if (search == null || hasAllCandidates) {
-            return false;
-        }
-        CandidateSearch.Candidates found = search.find(depth);
-        if (found == null || (found.isAll() && found.references().size() < expectedRows)) {
-            return false;
-        }
-        depth *= DEPTH_GROWTH;
-        hasAllCandidates = found.isAll();
+    /// Reads the rows of the new candidates. Returns false if the memory is full. Returned rows
+    /// stay counted, so that this does not depend on the LIMIT.
+    private boolean read(CandidateSearch index, CandidateSearch.Candidates candidates) {
         Map<ByteSlice, ByteSlice> references = new TreeMap<>();
-        found.references().forEach(each -> references.put(node.table().rowKeyOf(each), each));
+        candidates.references().forEach(each -> references.put(node.table().rowKeyOf(each), each));
         KeyReader reader = new KeyReader(frame.context().statement());
         reader.start(references.keySet().stream().filter(key -> !seen.contains(key)).toList());
         for (KeyValue stored = reader.next(); stored != null; stored = reader.next()) {
             @Nullable Object[] row = decoder.decode(stored);
-            if (row != null) {
-                Object vector = frame.evaluate(nearest.indexed(), row);
-                ByteSlice reference =
-                        Check.present(references.get(stored.key()), "it was asked for");
-                if (search.isOutdated(found, reference, vector)) {
-                    // A deeper search or the table scan finds the row in its new place.
+            Object vector =
+                    row == null ? vectorOfRejected(stored) : frame.evaluate(nearest.indexed(), row);
+            ByteSlice reference = Check.present(references.get(stored.key()), "it was asked for");
+            if (vector != null && hasDistance(vector)) {
+                if (index.isOutdated(candidates, reference, vector)) {
+                    // A deeper round or the table scan finds the row in its new place.
                     continue;
                 }
-                ranked.add(withDistance(row, vector));
+                double exact = distanceOf(vector);
+                distances.add(exact);
+                if (row != null) {
+                    (isLate(exact) ? late : unsettled).add(new Found(row, exact));
+                }
+            } else if (row != null) {
+                continue;
             }
             seen.add(stored.key());
             if (!memory.tryTake(
@@ -168,37 +264,111 @@ public final class VectorScanOperator implements Operator {
         return true;
     }
 
+    /// Returns the vector of a row that fails the filter; null if it has none, or must not be computed.
+    private @Nullable Object vectorOfRejected(KeyValue stored) {
+        if (rejectedDecoder == null) {
+            Scalar condition = nearest.measurable();
+            BitSet columns = Exprs.slots(nearest.indexed().expr());
+            if (condition != null) {
+                columns.or(Exprs.slots(condition.expr()));
+            }
+            TableRows rows = new TableRows(node.table().table(), columns);
+            rejectedDecoder = new RowDecoder(rows, null, node.withKey(), condition, frame);
+        }
+        @Nullable Object[] row = rejectedDecoder.decode(stored);
+        return row == null ? null : frame.evaluate(nearest.indexed(), row);
+    }
+
+    private void settle(double frontier) {
+        unsettled.sort(Comparator.comparingDouble(Found::distance));
+        int count = 0;
+        while (count < unsettled.size() && unsettled.get(count).distance() <= frontier) {
+            settledDistanceMax = unsettled.get(count++).distance();
+        }
+        List<Found> nearer = unsettled.subList(0, count);
+        settled.addAll(nearer);
+        nearer.clear();
+    }
+
+    /// Sorts all rows that are still to be returned. Equal distances keep the order in which they were found.
     private RowSource sortRemaining() {
-        Sorter rows = new Sorter(frame.run().workspace(), order);
+        Sorter rows =
+                new Sorter(
+                        frame.run().workspace(),
+                        new RowOrder(
+                                List.of(
+                                        new SortKey(
+                                                decoder.width(), SqlType.FLOAT8, false, false))));
         sorter = rows;
         memory.release(memory.heldBytes());
-        while (!ranked.isEmpty()) {
-            rows.add(ranked.remove());
+        long timelyRows = (long) settled.size() + unsettled.size();
+        settled.forEach(each -> rows.add(extended(each.row(), each.distance(), false)));
+        unsettled.forEach(each -> rows.add(extended(each.row(), each.distance(), false)));
+        late.forEach(each -> rows.add(extended(each.row(), each.distance(), true)));
+        forgetRows();
+        if (state == State.NEEDS_TABLE) {
+            timelyRows += addUnseenRows(rows);
         }
+        includesLate = !hasReturned && timelyRows < expectedRows && !frame.hasOffset();
+        return rows.sorted();
+    }
+
+    /// Scans the table. Returns how many of the added rows are not late.
+    private long addUnseenRows(Sorter rows) {
+        long timelyRows = 0;
         TableDescriptor table = node.table().table();
         try (RowCursor cursor =
                 frame.context().statement().scan(Keys.ofIndex(table, table.primary()), false, 0)) {
             for (KeyValue stored = cursor.next(); stored != null; stored = cursor.next()) {
                 Cancellation.step();
                 @Nullable Object[] row = seen.remove(stored.key()) ? null : decoder.decode(stored);
-                if (row != null) {
-                    rows.add(withDistance(row, frame.evaluate(nearest.indexed(), row)));
+                if (row == null) {
+                    continue;
+                }
+                Object vector = frame.evaluate(nearest.indexed(), row);
+                // NaN is greater than all numbers, so a zero vector passes any least similarity.
+                if (bound == null || (vector != null && hasDistance(vector))) {
+                    Double exact = vector == null || query == null ? null : distanceOf(vector);
+                    boolean isLate = exact != null && isLate(exact);
+                    rows.add(extended(row, exact, isLate));
+                    timelyRows += isLate ? 0 : 1;
                 }
             }
         }
-        return rows.sorted();
+        return timelyRows;
     }
 
-    private @Nullable Object[] withDistance(@Nullable Object[] row, @Nullable Object vector) {
-        @Nullable Object[] extended = Arrays.copyOf(row, row.length + 1);
-        extended[row.length] =
-                vector == null || query == null ? null : distance.between(vector, query);
+    private boolean hasDistance(Object vector) {
+        return VectorEntries.hasDistance(distance, vector);
+    }
+
+    /// Adding zero turns -0 into 0, which SQL takes as equal.
+    private double distanceOf(Object vector) {
+        return distance.between(vector, Check.present(query, "there is a query vector")) + 0.0;
+    }
+
+    private boolean isLate(double exact) {
+        return exact < settledDistanceMax;
+    }
+
+    private static @Nullable Object[] extended(
+            @Nullable Object[] row, @Nullable Double exact, boolean isLate) {
+        @Nullable Object[] extended = Arrays.copyOf(row, row.length + 2);
+        extended[row.length] = exact;
+        extended[row.length + 1] = isLate;
         return extended;
+    }
+
+    private void forgetRows() {
+        settled.clear();
+        unsettled.clear();
+        late.clear();
+        distances.clear();
     }
 
     @Override
     public void close() {
-        ranked.clear();
+        forgetRows();
         memory.close();
         if (sorter != null) {
             sorter.close();

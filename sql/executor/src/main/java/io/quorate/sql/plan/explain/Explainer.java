@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.plan.DistanceBound;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PartitionGuard;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Puts plans into the words of PostgreSQL's EXPLAIN.
@@ -285,14 +287,16 @@ final class Explainer {
     }
 
     private void distance(IndexAccess.@Nullable Nearest nearest, List<String> names) {
-        if (nearest != null) {
-            line(
-                    "Order By",
-                    ExprText.of(
-                            nearest.distance(),
-                            names,
-                            subquery -> subqueryNames.getOrDefault(subquery, "SubPlan"),
-                            constants));
+        if (nearest == null) {
+            return;
+        }
+        Function<Expr.Subquery, String> subqueries =
+                subquery -> subqueryNames.getOrDefault(subquery, "SubPlan");
+        line("Order By", ExprText.of(nearest.distance(), names, subqueries, constants));
+        DistanceBound bound = nearest.bound();
+        if (bound != null) {
+            Expr condition = bound.condition().expr();
+            line("Search While", ExprText.of(condition, List.of("distance"), subqueries, constants));
         }
     }
 

@@ -49,7 +49,7 @@ record BoundedWindow(FilterRows filter, WindowRows rows, RankBound rank)
     }
 
     private Requirement bounded(Requirement required) {
-        return new Requirement(required.order(), rank.fraction(Metadata.rows(rows.node())));
+        return new Requirement(required.order(), rank.fraction(Metadata.rows(rows.node())), true);
     }
 
     @Override

@@ -12,18 +12,20 @@ import io.quorate.sql.optimize.physical.aggregate.PushedAggregate;
 import io.quorate.sql.optimize.physical.aggregate.PushedUnionAggregate;
 import io.quorate.sql.optimize.physical.aggregate.StreamAggregate;
 import io.quorate.sql.optimize.physical.nearest.ApproximateAppend;
-import io.quorate.sql.optimize.physical.nearest.ApproximateLimit;
 import io.quorate.sql.optimize.physical.nearest.VectorScan;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.scan.IndexScan;
 import io.quorate.sql.optimize.physical.scan.SeqScan;
 import io.quorate.sql.optimize.physical.scan.ViewScan;
 import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.range.VectorPath;
 import io.quorate.sql.optimize.rel.LogicalKeys;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.MultiJoin;
 import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.optimize.rel.SortSpec;
+import io.quorate.sql.plan.SearchEffort;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -182,17 +184,15 @@ public final class Implementations {
 
     private List<PhysicalOperator> sorts(Sort sort, SortSpec spec) {
         List<PhysicalOperator> operators = new ArrayList<>();
+        boolean isSearch = isSearch(sort, spec);
         if (spec.keys().isEmpty() || usesIndexOrder()) {
-            operators.add(new PresortedLimit(sort, spec));
+            operators.add(new PresortedLimit(sort, spec, isSearch));
         }
         if (!spec.keys().isEmpty()) {
             boolean topN = spec.limit() != null && uses(PlannerRule.TOP_ROWS);
             operators.add(new SortRows(sort, spec, topN));
             if (usesIndexOrder() && uses(PlannerRule.INCREMENTAL_SORT)) {
-                operators.addAll(IncrementalSort.all(sort, spec));
-            }
-            if (mayApproximate && ApproximateLimit.fits(spec)) {
-                operators.add(new ApproximateLimit(sort, spec));
+                operators.addAll(IncrementalSort.all(sort, spec, isSearch));
             }
             SeqScan scan = topN ? pushedScan(sort.getInput()) : null;
             if (scan != null) {
@@ -200,6 +200,19 @@ public final class Implementations {
             }
         }
         return operators;
+    }
+
+    /// Whether a sort may be by a distance, and wants no more rows than a vector index can find.
+    private boolean isSearch(Sort sort, SortSpec spec) {
+        return mayApproximate
+                && spec.keys().stream().anyMatch(key -> key.type().sameTypeAs(SqlType.FLOAT8))
+                && !spec.hasLimitAbove(SearchEffort.CANDIDATES_MAX)
+                && Nodes.any(
+                        sort.getInput(),
+                        each ->
+                                Nodes.operator(each) instanceof Rel.Project project
+                                        && project.expressions().stream()
+                                                .anyMatch(VectorPath::isDistance));
     }
 
     private List<PhysicalOperator> aggregates(RelNode node, Rel.Aggregate aggregate) {

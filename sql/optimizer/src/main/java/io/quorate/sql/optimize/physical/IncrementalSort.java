@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
 /// considered only where a LIMIT may stop it early.
 ///
 /// @param presorted how many keys those are
-record IncrementalSort(Sort node, SortSpec spec, int presorted) implements PhysicalOperator {
+/// @param isSearch as in [PresortedLimit]
+record IncrementalSort(Sort node, SortSpec spec, int presorted, boolean isSearch) implements PhysicalOperator {
     /// Each choice is another order to search the input's plans for.
     private static final int PRESORTED_MAX = 4;
 
-    static List<IncrementalSort> all(Sort node, SortSpec spec) {
+    static List<IncrementalSort> all(Sort node, SortSpec spec, boolean isSearch) {
         return IntStream.range(1, Math.min(spec.keys().size(), PRESORTED_MAX + 1))
-                .mapToObj(keys -> new IncrementalSort(node, spec, keys))
+                .mapToObj(keys -> new IncrementalSort(node, spec, keys, isSearch))
                 .toList();
     }
 
@@ -50,7 +51,7 @@ record IncrementalSort(Sort node, SortSpec spec, int presorted) implements Physi
         double fraction = fraction(required);
         return List.of(
                 fraction < 1
-                        ? new Requirement(spec.order().subList(0, presorted), fraction)
+                        ? new Requirement(spec.order().subList(0, presorted), fraction, wanted(required).isApproximate())
                         : Requirement.NONE);
     }
 
@@ -65,11 +66,12 @@ record IncrementalSort(Sort node, SortSpec spec, int presorted) implements Physi
 
     /// Of the input: the wanted rows, and the rest of the last group.
     private double fraction(Requirement required) {
-        double wanted =
-                spec.limit() == null
-                        ? required.fraction()
-                        : spec.fractionRead(Metadata.rows(node.getInput()));
+        double wanted = wanted(required).fraction();
         return wanted < 1 ? Math.min(1, wanted + 1 / groups()) : 1;
+    }
+
+    private Requirement wanted(Requirement required) {
+        return new PresortedLimit(node, spec, isSearch).ofInput(required);
     }
 
     private double groups() {

@@ -62,10 +62,12 @@ record MergeAppend(RelNode node) implements PhysicalOperator {
             return List.of();
         }
         int branches = branches(node).size();
+        // The sort of a branch must know whether it may be approximate.
+        Requirement ofBranch = required.mayBeByDistance() ? required : required.unordered();
         return required.sortKeys() == null
                         || (branches > LONG_BRANCHES_MAX && rowsRead(required) > ROWS_MAX)
                 ? null
-                : Collections.nCopies(branches, required.unordered());
+                : Collections.nCopies(branches, ofBranch);
     }
 
     @Override

@@ -18,7 +18,9 @@ import org.apache.calcite.rel.core.Sort;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the order of ORDER BY from its input, and stops reading it at the LIMIT.
-record PresortedLimit(Sort node, SortSpec spec) implements PhysicalOperator {
+///
+/// @param isSearch whether a vector index may supply the first rows
+record PresortedLimit(Sort node, SortSpec spec, boolean isSearch) implements PhysicalOperator {
     /// Applies the LIMIT and OFFSET, if there are any.
     static PlanNode limited(PlanNode input, SortSpec spec, double rows, PlanBuilder builder) {
         if (!spec.isLimited()) {
@@ -47,14 +49,20 @@ record PresortedLimit(Sort node, SortSpec spec) implements PhysicalOperator {
 
     @Override
     public @Nullable List<Requirement> requirements(Requirement required) {
-        if (!spec.delivers(required.order())) {
-            return null;
+        return spec.delivers(required.order()) ? List.of(ofInput(required)) : null;
+    }
+
+    /// The requirement on an input that has the whole order.
+    Requirement ofInput(Requirement required) {
+        if (spec.limit() == null) {
+            return new Requirement(
+                    spec.order(), required.fraction(), isSearch && required.admitsApproximation());
         }
-        double fraction =
-                spec.limit() == null
-                        ? required.fraction()
-                        : spec.fractionRead(Metadata.rows(node.getInput()));
-        return List.of(new Requirement(spec.order(), fraction));
+        // All pages of a search get the plan of the first. An exact page after an approximate one
+        // would repeat rows.
+        SortSpec costed = isSearch ? new SortSpec(spec.keys(), spec.limit(), null) : spec;
+        return new Requirement(
+                spec.order(), costed.fractionRead(Metadata.rows(node.getInput())), isSearch);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.physical;
 
 import io.quorate.sql.algebra.AggregateCall.Order;
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.WindowCall;
@@ -11,6 +12,7 @@ import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.physical.operator.PlanOutput;
 import io.quorate.sql.optimize.physical.operator.Requirement;
+import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -61,7 +63,10 @@ record WindowRows(RelNode node, Rel.Window window, Mode mode) implements Physica
     public @Nullable List<Requirement> requirements(Requirement required) {
         if (mode == Mode.PRESORTED) {
             List<Order> order = inputOrder(required);
-            return order == null ? null : List.of(new Requirement(order, fraction(required)));
+            boolean isApproximate = required.admitsApproximation() && looksNearby();
+            return order == null
+                    ? null
+                    : List.of(new Requirement(order, fraction(required), isApproximate));
         }
         List<Order> own = mode == Mode.SORTING ? ownOrder(window) : List.of();
         return Collections.indexOfSubList(own, required.order()) == 0
@@ -87,18 +92,28 @@ record WindowRows(RelNode node, Rel.Window window, Mode mode) implements Physica
             if (next == order.size()) {
                 order.add(key);
             }
-            if (!order.get(next++).equals(key)) {
+            if (!withoutModifiers(order.get(next++)).equals(withoutModifiers(key))) {
                 return null;
             }
         }
         return order;
     }
 
+    /// The window's own keys have the type modifiers of their columns, as in `vector(3)`, and those from above have none.
+    private Order withoutModifiers(Order order) {
+        Expr key = Exprs.replaceColumns(order.key(), Nodes.columns(node, 0));
+        return new Order(key, order.descending(), order.nullsFirst());
+    }
+
     /// Of the input: the wanted rows, and the rest of their partition if a call needs it.
     private double fraction(Requirement required) {
-        return required.fraction() == 1 || window.calls().stream().allMatch(WindowCall::looksNearby)
+        return required.fraction() == 1 || looksNearby()
                 ? required.fraction()
                 : Math.min(1, required.fraction() + 1 / Metadata.groups(node, window.partition()));
+    }
+
+    private boolean looksNearby() {
+        return window.calls().stream().allMatch(WindowCall::looksNearby);
     }
 
     @Override

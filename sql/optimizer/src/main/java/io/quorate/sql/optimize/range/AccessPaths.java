@@ -111,6 +111,7 @@ public final class AccessPaths {
                         new VectorPath(
                                 index,
                                 columns.getFirst().value(),
+                                implied,
                                 conjuncts.stream()
                                         .filter(each ->
                                                 IndexRecords.mayHaveStaleEntries(table, index)

@@ -17,6 +17,7 @@ import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
 import io.quorate.sql.plan.TermCondition;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.row.VectorEntries;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -158,6 +159,17 @@ public final class TableRead {
     public List<VectorPath> vectorPaths() {
         TableDescriptor table = table();
         return table == null ? List.of() : AccessPaths.vectorPaths(table, scan.hidden(), conjuncts);
+    }
+
+    /// The oids of the distance functions that the table has vector indexes for.
+    public List<Integer> distanceFunctions() {
+        TableDescriptor table = table();
+        return table == null
+                ? List.of()
+                : table.secondary().stream()
+                        .filter(index -> index.offers(Capability.NEAREST_SEARCH))
+                        .map(index -> VectorEntries.orderingOf(index).function())
+                        .toList();
     }
 
     /// The path that reads one row by a unique key; null if there is none.

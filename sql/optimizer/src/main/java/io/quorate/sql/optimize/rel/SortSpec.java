@@ -42,6 +42,11 @@ public record SortSpec(List<SortKey> keys, @Nullable Expr limit, @Nullable Expr 
         return Math.clamp(read, 1, inputRows) / inputRows;
     }
 
+    /// Whether it has a LIMIT that is expected to be NULL or above this many rows.
+    public boolean hasLimitAbove(double rows) {
+        return limit != null && count(limit, 0, Double.POSITIVE_INFINITY) > rows;
+    }
+
     private static double count(@Nullable Expr count, double rows, double ifNull) {
         if (count != null && Parameters.expected(count) instanceof Expr.Constant constant) {
             return constant.value() instanceof Long value ? value.doubleValue() : ifNull;

@@ -67,7 +67,8 @@ public final class Rewriter {
                         List.of(new JoinConditionRule(), new MultiJoinRule()),
                         when(PlannerRule.MERGE_PROJECTIONS, core(CoreRules.PROJECT_MERGE)),
                         when(PlannerRule.REMOVE_PROJECTIONS, core(CoreRules.PROJECT_REMOVE)),
-                        when(PlannerRule.PULL_UP_PROJECTIONS, new ProjectPullUpRule()));
+                        when(PlannerRule.PULL_UP_PROJECTIONS, new ProjectPullUpRule()),
+                        when(PlannerRule.PULL_UP_PROJECTIONS, new QueryVectorRule()));
 
         this.untilInference = program(List.of(subqueryRemoval, pushdown));
         this.afterInference = program(List.of(pushdown));

@@ -16,6 +16,7 @@ import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.plan.ValueDependence;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,9 +27,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Classes of runs that agree in the values that the optimizer can use only as constants: the [Fact]s that folding
-/// asks for, the key of an indexed `j ->> $1`, and values that imply the predicate of a partial index.
+/// asks for, the key of an indexed `j ->> $1`, and values that imply the predicate of a partial index. They also agree
+/// in which of their [QueryVectors] are equal.
 public final class ConstantClasses implements ValueDependence {
     private final BoundStatement statement;
+    private final List<Expr.Parameter> queryVectors;
 
     /// The expressions that become constants, each with the values for which it does.
     private final Map<Expr, Set<Constant>> wanted = new LinkedHashMap<>();
@@ -44,15 +47,16 @@ public final class ConstantClasses implements ValueDependence {
     private record Probe(
             Function<@Nullable Object[], @Nullable Constant> value, List<Fact> facts) {}
 
-    private record Replacement(Expr expr, Constant value) {}
+    private record Replacement(Expr expr, Expr value) {}
 
-    private ConstantClasses(BoundStatement statement) {
+    private ConstantClasses(BoundStatement statement, List<Expr.Parameter> queryVectors) {
         this.statement = statement;
+        this.queryVectors = queryVectors;
     }
 
     /// @param reads the scans that the optimizer has chosen paths for
     public static @Nullable ValueDependence of(BoundStatement statement, List<TableRead> reads) {
-        ConstantClasses classes = new ConstantClasses(statement);
+        ConstantClasses classes = new ConstantClasses(statement, QueryVectors.parametersOf(statement, reads));
         Set<Expr> indexed = new LinkedHashSet<>();
         reads.forEach(read -> classes.addIndexes(read, indexed));
         if (!indexed.isEmpty()) {
@@ -75,6 +79,7 @@ public final class ConstantClasses implements ValueDependence {
         return classes.probes.isEmpty()
                         && classes.wanted.isEmpty()
                         && classes.partialIndexes.isEmpty()
+                        && classes.queryVectors.size() < 2
                 ? null
                 : classes;
     }
@@ -192,6 +197,15 @@ public final class ConstantClasses implements ValueDependence {
         implying.forEach(each ->
                 replacements.add(
                         new Replacement(each, new Constant(values[each.index()], each.type()))));
+        Map<Constant, Expr.Parameter> firstWithValue = new HashMap<>();
+        for (Expr.Parameter each : queryVectors) {
+            Expr.Parameter first =
+                    firstWithValue.putIfAbsent(
+                            new Constant(values[each.index()], each.type()), each);
+            if (first != null) {
+                replacements.add(new Replacement(each, first));
+            }
+        }
         return replacements;
     }
 }

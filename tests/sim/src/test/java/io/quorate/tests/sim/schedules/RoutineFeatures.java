@@ -4,13 +4,16 @@ package io.quorate.tests.sim.schedules;
 final class RoutineFeatures {
     private RoutineFeatures() {}
 
-    /// A function that finds the least `n`. Only Quorate has the extension, and does that through a vector index.
+    /// Functions that find the least `n`, and lock its row. Only Quorate has the extension, and does that through a vector index.
     static void vectorSearch(Grammar g) {
         String table = g.anyTable();
         String function =
                 "CREATE OR REPLACE FUNCTION least_n() RETURNS bigint STABLE LANGUAGE sql SET enable_seqscan = off AS 'SELECT n FROM "
                         + table
-                        + " WHERE n >= 0 ORDER BY %s LIMIT 1'";
+                        + " WHERE n >= 0 ORDER BY %1$s LIMIT 1';"
+                        + " CREATE OR REPLACE FUNCTION lock_least() RETURNS int LANGUAGE sql SET enable_seqscan = off AS 'SELECT id FROM "
+                        + table
+                        + " WHERE n >= 0 ORDER BY %1$s, id LIMIT 1 FOR UPDATE'";
         g.define(function.formatted("n"));
         g.schema
                 .placement()
@@ -21,6 +24,7 @@ final class RoutineFeatures {
                                 + function.formatted(
                                         "ARRAY[coalesce(n, 0)::real]::vector(1) <-> ''[0]''"));
         g.rule("query", "SELECT least_n()");
+        g.rule("write", "SELECT lock_least()");
     }
 
     /// An index on a function that a migration replaces. Queries search only its plain column,

@@ -18,8 +18,7 @@ import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the branches of a UNION ALL, such as partitions, each of which is in approximate order
-/// of a distance.
+/// Merges the branches of a UNION ALL, such as partitions, by a distance that is none of its columns.
 public record ApproximateAppend(RelNode node, List<RelNode> branches) implements PhysicalOperator {
     @Override
     public List<RelNode> inputs() {
@@ -33,7 +32,7 @@ public record ApproximateAppend(RelNode node, List<RelNode> branches) implements
 
     @Override
     public @Nullable List<Requirement> requirements(Requirement required) {
-        return required.isOrdered() && !required.isApproximate()
+        return required.isOrdered() && !(required.isApproximate() && required.mayBeByDistance())
                 ? null
                 : Collections.nCopies(inputs(required).size(), required);
     }

@@ -17,16 +17,14 @@ import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.SearchEffort;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a table in approximate order of a distance.
+/// Reads the rows that a vector index finds, in the order of their distances.
 public record VectorScan(LogicalScan scan, VectorPath path) implements PhysicalOperator {
-    /// A search starts as if at least this fraction of the rows passed its filter, since the estimate may be far too low.
-    private static final double SELECTIVITY_MIN = 0.05;
-
     @Override
     public List<RelNode> inputs() {
         return List.of();
@@ -34,10 +32,15 @@ public record VectorScan(LogicalScan scan, VectorPath path) implements PhysicalO
 
     @Override
     public @Nullable List<Requirement> requirements(Requirement required) {
-        return !required.isOrdered()
-                        || (required.isApproximate() && path.queryOf(distance(required)) != null)
-                ? List.of()
-                : null;
+        return !required.isOrdered() || serves(required) ? List.of() : null;
+    }
+
+    /// As in pgvector, an order by the distance's function instead of its operator is exact.
+    private boolean serves(Requirement required) {
+        return required.isApproximate()
+                && required.mayBeByDistance()
+                && VectorPath.isDistance(distance(required))
+                && path.queryOf(distance(required)) != null;
     }
 
     @Override
@@ -47,11 +50,16 @@ public record VectorScan(LogicalScan scan, VectorPath path) implements PhysicalO
         }
         double tableRows = scan.getTable().getRowCount();
         int columns = scan.read().requireTable().columns().size();
+        // A bound rejects only the rows at which the search ends.
+        List<Expr> bounds = new BoundFinder(path, query(required)).bounds();
+        List<Expr> filter = path.rest().stream().filter(each -> !bounds.contains(each)).toList();
+        double selectivity = Selectivities.ofScan(scan, 0).ofAll(filter);
         double candidates =
                 SearchEffort.DEFAULT.candidates(
-                        Metadata.rows(scan) * required.fraction() / selectivity());
+                        Metadata.rows(scan) * required.fraction() / selectivity);
         Cost search = CostModel.vectorSearch(Math.min(tableRows, candidates), columns);
-        return candidates > SearchEffort.CANDIDATES_MAX || required.fraction() == 1
+        return candidates > SearchEffort.CANDIDATES_MAX
+                        || (required.fraction() == 1 && bounds.isEmpty())
                 ? search.plus(CostModel.tableScan(tableRows, tableRows, columns))
                 : search;
     }
@@ -64,9 +72,9 @@ public record VectorScan(LogicalScan scan, VectorPath path) implements PhysicalO
                 new IndexAccess.Nearest(
                         distance,
                         builder.compile(path.indexed()),
-                        builder.compile(
-                                Check.present(path.queryOf(distance), "the index has the order")),
-                        Math.max(SELECTIVITY_MIN, selectivity()));
+                        builder.compile(query(required)),
+                        read.filter(measurable(), builder.compiler()),
+                        new BoundFinder(path, query(required)).compile(builder));
         // The filter keeps the conjuncts that the index's predicate implies: a posting may be
         // outdated.
         return PlanOutput.of(
@@ -86,7 +94,21 @@ public record VectorScan(LogicalScan scan, VectorPath path) implements PhysicalO
         return scan.read().typed(required.order().getFirst().key(), 0);
     }
 
-    private double selectivity() {
-        return path.rest().isEmpty() ? 1 : Selectivities.ofScan(scan, 0).of(Exprs.and(path.rest()));
+    private Expr query(Requirement required) {
+        return Check.present(path.queryOf(distance(required)), "the index has the order");
+    }
+
+    /// The conditions under which the scan may compute the vector of a row that its filter rejects:
+    /// the row is in the index, and no user's function sees it if policies hide it.
+    private List<Expr> measurable() {
+        List<Expr> conditions = new ArrayList<>();
+        if (Exprs.callsRoutine(path.indexed()) || Exprs.callsRoutine(Exprs.and(path.predicate()))) {
+            TableRead read = scan.read();
+            read.conjuncts().stream()
+                    .filter(each -> read.isOfPolicy(each, 0))
+                    .forEach(conditions::add);
+        }
+        conditions.addAll(path.predicate());
+        return conditions;
     }
 }

@@ -1,5 +1,5 @@
-/// Plans `ORDER BY distance LIMIT n` with vector indexes. Only [ApproximateLimit] asks for an approximate order, so no operator that
-/// relies on its input's order gets one.
+/// Plans searches of vector indexes. They deliver an *approximate* order: the rows are sorted, but
+/// some may be missing. So only an operator that wants just the first rows may ask for one.
 @NullMarked
 package io.quorate.sql.optimize.physical.nearest;
 

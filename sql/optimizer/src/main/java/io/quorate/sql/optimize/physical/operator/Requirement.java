@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.SortKey;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param order over the input's row; empty if any will do
 /// @param fraction how much of the input is expected to be read, above 0 and at most 1. A LIMIT makes it
 ///     small, which favours plans that return their first rows early
-/// @param isApproximate whether rows may come somewhat out of order. The order is then one ascending distance
+/// @param isApproximate whether only the first rows in that order are wanted, so that a vector index may supply them
 public record Requirement(List<Order> order, double fraction, boolean isApproximate) {
     /// All rows, in any order.
     public static final Requirement NONE = new Requirement(List.of(), 1);
@@ -33,6 +34,19 @@ public record Requirement(List<Order> order, double fraction, boolean isApproxim
 
     public boolean isOrdered() {
         return !order.isEmpty();
+    }
+
+    /// Whether an operator that orders the rows itself may take them from a vector index.
+    public boolean admitsApproximation() {
+        return isOrdered() ? isApproximate : fraction < 1;
+    }
+
+    /// Whether the order has one key, which could be a distance with the nearest rows first.
+    public boolean mayBeByDistance() {
+        return order.size() == 1
+                && order.getFirst().key().type().sameTypeAs(SqlType.FLOAT8)
+                && !order.getFirst().descending()
+                && !order.getFirst().nullsFirst();
     }
 
     public Requirement unordered() {
