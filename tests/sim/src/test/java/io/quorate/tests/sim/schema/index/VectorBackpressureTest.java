@@ -155,6 +155,7 @@ class VectorBackpressureTest {
             reader.run("COMMIT");
             String keys = plan.replaceFirst("(?s).*Vector Index Scan.*?Keys Read: (\\d+).*", "$1");
             most = Math.max(most, Integer.parseInt(keys));
+            cluster.world.runFor(Duration.ofMillis(4));
         }
         writers.forEach(each -> assertThat(each.peek()).isEmpty());
         return most;
