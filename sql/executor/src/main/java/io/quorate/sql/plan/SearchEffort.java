@@ -7,7 +7,7 @@ import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.row.VectorEntries;
 import java.util.regex.Pattern;
 
-/// Translates pgvector's settings into the numbers of postings and candidates of a search. Both grow with its *depth*: the number
+/// Translates pgvector's settings into the numbers of partitions, postings and candidates of a search. They grow with its *depth*: the number
 /// of nearest rows that it is to find before any filter.
 ///
 /// @param breadth `hnsw.ef_search`
@@ -25,6 +25,7 @@ public record SearchEffort(int breadth, double fractionMin) {
     private static final String PROBES = "ivfflat.probes";
     private static final Pattern COUNT = Pattern.compile("\\d{1,5}");
     private static final int DEFAULT_LISTS = 100;
+    private static final double PROBES_PER_BREADTH = 1.5;
     private static final double POSTINGS_PER_BREADTH = 1.5;
 
     /// A smaller index is searched as if it had this many rows.
@@ -61,8 +62,13 @@ public record SearchEffort(int breadth, double fractionMin) {
         return 2 * depth + breadth / 4.0;
     }
 
-    /// Returns how many postings a search ranks in an index of this many rows. On real embeddings,
-    /// the recall stays about the same if they grow with the square root of the rows.
+    /// Returns the least number of partitions that a search probes, however large they are.
+    public double probes(double depth) {
+        return PROBES_PER_BREADTH * breadth * Math.sqrt(depth / DEPTH_MIN);
+    }
+
+    /// Returns the least number of postings that a search ranks in an index of this many rows. On real
+    /// embeddings, the recall stays about the same if they grow with the square root of the rows.
     public double postings(double depth, long rows) {
         double growth = Math.sqrt(depth / DEPTH_MIN * Math.max(ROWS_MIN, rows));
         return Math.max(fractionMin * rows, POSTINGS_PER_BREADTH * breadth * growth);

@@ -102,9 +102,10 @@ public final class CandidateSearch {
         Ranking ranking = new Ranking(count);
         ranking.offerAll(unpartitioned);
         List<Partition> uncached = new ArrayList<>();
+        double probesLeft = effort.probes(depth);
         double postingsLeft =
                 Math.max(effort.postings(depth, postings), POSTINGS_PER_CANDIDATE_MIN * count);
-        for (int i = 0; i < nearestFirst.size() && postingsLeft > 0; i++) {
+        for (int i = 0; i < nearestFirst.size() && (probesLeft > 0 || postingsLeft > 0); i++) {
             Cancellation.step();
             Partition partition = nearestFirst.get(i);
             PostingBlock block = cache.postings(stored.keys(), partition);
@@ -113,6 +114,7 @@ public final class CandidateSearch {
             } else {
                 block.rank(space, rotatedQuery, partition.centroid(), ranking);
             }
+            probesLeft--;
             postingsLeft -= partition.size();
         }
         stored.readPostings(

@@ -108,6 +108,9 @@ class VectorBackpressureTest {
         writer.run(insert(BACKLOG));
         writer.run("BEGIN; ALTER TABLE t ADD CHECK (id <> '')");
         cluster.world.run(node().env(), blocker::rollback);
+        cluster.world.runFor(Duration.ofSeconds(2));
+        writer.run("SET LOCAL enable_seqscan = off");
+        assertThat(keysRead(writer)).as("the queue is still long").isGreaterThan(BACKLOG);
         writer.run(inserts(10) + "; COMMIT");
         assertThat(cluster.metric(2, WAITS)).isZero();
     }
@@ -145,16 +148,21 @@ class VectorBackpressureTest {
         return Duration.ofNanos(cluster.world.nowNanos() - beganNanos).toMillis();
     }
 
-    /// Searches until the writers are done. The second search of a snapshot finds its partitions
+    /// Searches in a transaction block. The second search of a snapshot finds its partitions
     /// cached, so it reads only the queue and its candidates.
+    private static int keysRead(Scenario.Connection connection) {
+        String plan = connection.query(SEARCH + "; EXPLAIN ANALYZE " + SEARCH);
+        return Integer.parseInt(
+                plan.replaceFirst("(?s).*Vector Index Scan.*?Keys Read: (\\d+).*", "$1"));
+    }
+
+    /// Searches until the writers are done.
     private int mostKeysReadBeside(List<Promise<String>> writers) {
         int most = 0;
         while (!writers.stream().allMatch(Promise::isDone)) {
-            reader.run("BEGIN ISOLATION LEVEL REPEATABLE READ; " + SEARCH);
-            String plan = reader.query("EXPLAIN ANALYZE " + SEARCH);
+            reader.run("BEGIN ISOLATION LEVEL REPEATABLE READ");
+            most = Math.max(most, keysRead(reader));
             reader.run("COMMIT");
-            String keys = plan.replaceFirst("(?s).*Vector Index Scan.*?Keys Read: (\\d+).*", "$1");
-            most = Math.max(most, Integer.parseInt(keys));
             cluster.world.runFor(Duration.ofMillis(4));
         }
         writers.forEach(each -> assertThat(each.peek()).isEmpty());
