@@ -154,7 +154,8 @@ record ServiceFactory(
                         system,
                         cluster,
                         planning,
-                        new Execution(memory, queue, files, stages, new VectorBackpressure(schemas)),
+                        new Execution(
+                                memory, queue, files, stages, new VectorBackpressure(schemas)),
                         new Coordination(sessions, locks, notifications),
                         feed,
                         sequences,

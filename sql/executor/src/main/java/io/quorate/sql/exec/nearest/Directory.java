@@ -48,10 +48,9 @@ record Directory(Head head, List<Partition> partitions, Timestamp readAt, float[
     /// @param query a rotated point
     List<Partition> inProbeOrder(VectorSpace space, float[] query) {
         float queryNorm = VectorSpace.normOf(query);
-        return sortedByPosition(
-                i ->
-                        space.partitionScore(
-                                query, queryNorm, partitions.get(i).centroid(), centroidNorms[i]));
+        return sortedByPosition(i ->
+                space.partitionScore(
+                        query, queryNorm, partitions.get(i).centroid(), centroidNorms[i]));
     }
 
     /// The partitions by the ascending scores of their centroids.
