@@ -181,8 +181,11 @@ final class VectorIndexTest {
                 """);
         for (String table : List.of("p", "own", "t")) {
             assertExact("SELECT id FROM " + table + NEAREST + 10, 10);
-            assertExact("SELECT id FROM " + table + " ORDER BY v <-> '[1,2,3]', id LIMIT 3 FOR UPDATE", 3);
-            String bounded = "SELECT id FROM " + table + " WHERE v <-> '[1,2,3]' < 40" + NEAREST + 50;
+            assertExact(
+                    "SELECT id FROM " + table + " ORDER BY v <-> '[1,2,3]', id LIMIT 3 FOR UPDATE",
+                    3);
+            String bounded =
+                    "SELECT id FROM " + table + " WHERE v <-> '[1,2,3]' < 40" + NEAREST + 50;
             assertThat(t.search(bounded)).hasSizeBetween(1, 49).isEqualTo(t.exact(bounded));
             t.run("VACUUM " + table);
             assertExact("SELECT id FROM " + table + NEAREST + 10, 10);

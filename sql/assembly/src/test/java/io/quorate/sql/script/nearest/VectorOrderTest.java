@@ -67,7 +67,8 @@ final class VectorOrderTest {
     @Test
     void aResultThatIsShorterThanItsLimitHasAllRows() {
         for (String distance : distances) {
-            String filtered = "SELECT id FROM t WHERE kind < 90 ORDER BY " + distance + " LIMIT 1400";
+            String filtered =
+                    "SELECT id FROM t WHERE kind < 90 ORDER BY " + distance + " LIMIT 1400";
             assertThat(t.search(filtered)).hasSize(1_350).isEqualTo(t.exact(filtered));
             assertThat(t.answer(filtered + " FOR UPDATE")).isEqualTo(t.answer(filtered));
             String query = "SELECT id FROM t ORDER BY " + distance + " LIMIT 2000";

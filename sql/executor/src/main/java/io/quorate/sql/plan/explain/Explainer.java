@@ -296,7 +296,9 @@ final class Explainer {
         DistanceBound bound = nearest.bound();
         if (bound != null) {
             Expr condition = bound.condition().expr();
-            line("Search While", ExprText.of(condition, List.of("distance"), subqueries, constants));
+            line(
+                    "Search While",
+                    ExprText.of(condition, List.of("distance"), subqueries, constants));
         }
     }
 

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param presorted how many keys those are
 /// @param isSearch as in [PresortedLimit]
-record IncrementalSort(Sort node, SortSpec spec, int presorted, boolean isSearch) implements PhysicalOperator {
+record IncrementalSort(Sort node, SortSpec spec, int presorted, boolean isSearch)
+        implements PhysicalOperator {
     /// Each choice is another order to search the input's plans for.
     private static final int PRESORTED_MAX = 4;
 
@@ -51,7 +52,10 @@ record IncrementalSort(Sort node, SortSpec spec, int presorted, boolean isSearch
         double fraction = fraction(required);
         return List.of(
                 fraction < 1
-                        ? new Requirement(spec.order().subList(0, presorted), fraction, wanted(required).isApproximate())
+                        ? new Requirement(
+                                spec.order().subList(0, presorted),
+                                fraction,
+                                wanted(required).isApproximate())
                         : Requirement.NONE);
     }
 

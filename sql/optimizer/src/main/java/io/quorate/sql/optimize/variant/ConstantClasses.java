@@ -56,7 +56,8 @@ public final class ConstantClasses implements ValueDependence {
 
     /// @param reads the scans that the optimizer has chosen paths for
     public static @Nullable ValueDependence of(BoundStatement statement, List<TableRead> reads) {
-        ConstantClasses classes = new ConstantClasses(statement, QueryVectors.parametersOf(statement, reads));
+        ConstantClasses classes =
+                new ConstantClasses(statement, QueryVectors.parametersOf(statement, reads));
         Set<Expr> indexed = new LinkedHashSet<>();
         reads.forEach(read -> classes.addIndexes(read, indexed));
         if (!indexed.isEmpty()) {

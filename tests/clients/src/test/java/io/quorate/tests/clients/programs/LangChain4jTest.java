@@ -59,7 +59,8 @@ final class LangChain4jTest {
                 .filter(line -> line.startsWith("keys "))
                 .map(line -> line.split(" ", -1))
                 .forEach(words -> keys.put(words[1], Long.valueOf(words[2])));
-        assertThat(keys).containsOnlyKeys("plain", "threshold", "nothing", "filter", "user", "hybrid");
+        assertThat(keys)
+                .containsOnlyKeys("plain", "threshold", "nothing", "filter", "user", "hybrid");
         long plain = keys.getOrDefault("plain", 0L);
         assertThat(plain).as(output).isBetween(3L, 200L);
         assertThat(keys.values()).as(output).allMatch(read -> read <= 5 * plain);

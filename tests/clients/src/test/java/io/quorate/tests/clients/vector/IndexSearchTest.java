@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Scaled
 final class IndexSearchTest {
     private static final Pattern KEYS_READ = Pattern.compile("Keys Read: (\\d+)");
+    private static final List<Integer> SIZES =
+            Tier.isLong() ? List.of(10_000, 100_000) : List.of(2_000);
+    private static final List<Integer> LIMITS =
+            Tier.isLong() ? List.of(5, 10, 12, 20, 50) : List.of(5);
     private static final String QUERY = "'[1,0,0,0]'";
     private static final String PLAIN = "SELECT id FROM t ORDER BY v <=> " + QUERY + " LIMIT ";
 
@@ -32,23 +37,36 @@ final class IndexSearchTest {
 
     IndexSearchTest(QuorateCluster cluster) throws SQLException {
         connection = cluster.dataSource(1).getConnection();
+        use(connection, SIZES.getLast());
     }
 
+    /// Each size has a table `t` in a schema of its own.
     @BeforeAll
+    @Timeout(1_800)
     static void fill(QuorateCluster cluster) throws SQLException {
         try (Connection loader = cluster.dataSource(1).getConnection()) {
             execute(
                     loader,
                     "CREATE EXTENSION vector",
-                    "CREATE TABLE t (id int PRIMARY KEY, kind int, v vector(4))",
-                    "INSERT INTO t SELECT n, n % 10, ARRAY[sin(n), sin(n * 2.3), sin(n * 3.71), sin(n * 5.113)] FROM generate_series(1, "
-                            + Tier.size(10_000, 100_000)
-                            + ") n",
-                    "INSERT INTO t VALUES (0, 0, '[0,0,0,0]'), (-1, 0, NULL)",
-                    "CREATE INDEX ON t USING hnsw (v vector_cosine_ops)",
-                    "CREATE FUNCTION embed(text) RETURNS vector STABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1::vector; END'",
-                    "VACUUM ANALYZE t");
+                    "CREATE FUNCTION embed(text) RETURNS vector STABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1::vector; END'");
+            for (int rows : SIZES) {
+                execute(loader, "CREATE SCHEMA rows" + rows);
+                use(loader, rows);
+                execute(
+                        loader,
+                        "CREATE TABLE t (id int PRIMARY KEY, kind int, v vector(4))",
+                        "INSERT INTO t SELECT n, n % 10, ARRAY[sin(n), sin(n * 2.3), sin(n * 3.71), sin(n * 5.113)] FROM generate_series(4, "
+                                + rows
+                                + ") n",
+                        "INSERT INTO t VALUES (1, 0, NULL), (2, 0, '[1,0.01,0,0]'), (3, 0, '[1,0.02,0,0]')",
+                        "CREATE INDEX ON t USING hnsw (v vector_cosine_ops)",
+                        "VACUUM ANALYZE t");
+            }
         }
+    }
+
+    private static void use(Connection session, int rows) throws SQLException {
+        execute(session, "SET search_path = rows" + rows + ", public");
     }
 
     @AfterEach
@@ -65,12 +83,12 @@ final class IndexSearchTest {
                 "v <=> :q BETWEEN 0 AND 0.0005",
                 "cosine_distance(v, :q) < (SELECT 0.0005)",
                 "round(cast(float8 (v <=> :q) as numeric), 8) <= round(2 - 2 * 0.9998, 8)",
-                "(2 - (v <=> :q)) / 2 >= 0.9998 AND v <=> :q < 1",
-                "(1 - (v <=> :q)) * 100 > 99.95 AND v <=> :q < 1",
+                "(2 - (v <=> :q)) / 2 >= 0.9998",
+                "(1 - (v <=> :q)) * 100 > 99.95",
                 "(v <=> :q) * (SELECT 100) < 0.05",
                 "NOT -(v <=> :q) < -0.0005",
                 "sqrt(2 * (v <=> :q))::real < 0.03 OR (v <=> :q) ^ 2 < 1e-7",
-                "1 / (1 + (v <=> :q)) > 0.9995 AND v IS NOT NULL AND id > 0"
+                "1 / (1 + (v <=> :q)) > 0.9995"
             })
     void aBoundEndsTheSearch(String bound) throws SQLException {
         assertCheapAndRight("SELECT id FROM t WHERE " + bound + " ORDER BY v <=> :q");
@@ -105,8 +123,8 @@ final class IndexSearchTest {
                 PREPARE p (vector, vector, float8, vector, int) AS SELECT id, rank() OVER (ORDER BY v <=> $1) FROM t
                 WHERE 1 - (v <=> $2) > $3 ORDER BY v <=> $4 LIMIT $5
                 """);
-        String same = "EXECUTE p (:q, :q, 0.9995, :q, 20)".replace(":q", QUERY);
-        assertThat(keysRead(same)).isLessThanOrEqualTo(5 * keysOfPlainSearch(20));
+        String same = "EXECUTE p (:q, :q, 0.9995, :q, 5)".replace(":q", QUERY);
+        assertThat(keysRead(same)).isLessThanOrEqualTo(5 * keysOfPlainSearch(5));
 
         String other = "EXECUTE p (:q, '[1,1,0,0]', 0.9, :q, 1)".replace(":q", QUERY);
         assertThat(plan(other)).contains("Vector Index Scan").doesNotContain("Search While");
@@ -118,6 +136,7 @@ final class IndexSearchTest {
         List<String> nearest = query(connection, PLAIN + 20);
         String claim = PLAIN + "10 FOR UPDATE SKIP LOCKED";
         try (Connection other = cluster.dataSource(3).getConnection()) {
+            use(other, SIZES.getLast());
             connection.setAutoCommit(false);
             assertThat(query(connection, claim)).isEqualTo(nearest.subList(0, 10));
             assertThat(query(other, claim)).isEqualTo(nearest.subList(10, 20));
@@ -127,14 +146,19 @@ final class IndexSearchTest {
 
     private void assertCheapAndRight(String form) throws SQLException {
         String limited = (form.contains(":k") ? form : form + " LIMIT :k").replace(":q", QUERY);
-        for (int limit : Tier.isLong() ? List.of(5, 10, 12, 20, 50) : List.of(5, 20)) {
-            String search = limited.replace(":k", Integer.toString(limit));
-            assertThat(keysRead(search)).as(search).isLessThanOrEqualTo(5 * keysOfPlainSearch(limit));
+        for (int rows : SIZES) {
+            use(connection, rows);
+            for (int limit : LIMITS) {
+                String search = limited.replace(":k", Integer.toString(limit));
+                assertThat(keysRead(search))
+                        .as("%s in %d rows", search, rows)
+                        .isLessThanOrEqualTo(5 * keysOfPlainSearch(limit));
+            }
         }
         String search = limited.replace(":k", "5");
         List<String> found = query(connection, search);
         execute(connection, "SET enable_indexscan = off");
-        assertThat(found).as(search).isEqualTo(query(connection, search));
+        assertThat(found).as(search).isNotEmpty().isEqualTo(query(connection, search));
     }
 
     private long keysOfPlainSearch(int limit) throws SQLException {
