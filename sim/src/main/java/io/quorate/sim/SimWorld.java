@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// A world made from one seed: machines, a network, one clock. See the package for how it runs.
@@ -142,6 +143,12 @@ public final class SimWorld implements AutoCloseable {
     /// Has `action` done on the running thread, between two steps, when that time has passed.
     public void after(Duration delay, Runnable action) {
         scheduler.after(delay.toNanos(), action);
+    }
+
+    /// Tells a listener why the run hangs, instead of printing that with the stacks. The listener runs on
+    /// another thread, since the world's own may never return.
+    public void reportHangTo(Consumer<String> listener) {
+        watchdog.reportTo(listener);
     }
 
     /// Runs until `until` holds, asking before each step; false if `most` passed first.
