@@ -1,6 +1,7 @@
 package io.quorate.labs;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
@@ -10,18 +11,21 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.TxnStatus;
 import io.quorate.region.internal.RegionCall;
+import io.quorate.region.internal.inspect.LoggedChange;
 import io.quorate.region.internal.maintenance.MaintenanceRequest;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Describes the calls that concern table rows. The labs' tables have one integer as their key.
+/// Describes the calls and log entries that concern table rows. The labs' tables have one integer as their key.
 final class CallTexts {
     static final String READ_INDEX = "region-read-index";
     static final String STAGES = "stages";
@@ -29,9 +33,16 @@ final class CallTexts {
     private static final ByteSlice ROWS = ByteSlice.utf8("t");
     private static final int LETTERS = 26;
     private static final int CHECKSUM_BYTES_SHOWN = 4;
+    private static final int ROWS_SHOWN_MAX = 3;
 
     /// Numbers the transactions in the order in which they appear.
     private final Map<Timestamp, Integer> transactions = new HashMap<>();
+
+    private Function<ByteSlice, String> columnText = CallTexts::integer;
+
+    void showColumns(Function<ByteSlice, String> text) {
+        columnText = text;
+    }
 
     static boolean isRow(ByteSlice key) {
         return key.startsWith(ROWS);
@@ -82,6 +93,13 @@ final class CallTexts {
         };
     }
 
+    /// Describes what an entry of a region's log does to rows.
+    String entry(ByteSlice data) {
+        List<LoggedChange> changes =
+                LoggedChange.in(data).stream().filter(change -> isRow(change.key())).toList();
+        return changes.isEmpty() ? "no row changes" : listed(changes, this::change);
+    }
+
     String lock(LockInfo lock) {
         return lock.kind() == LockKind.PESSIMISTIC
                 ? "%s is locked by %s".formatted(row(lock.key()), name(lock.start()))
@@ -128,10 +146,17 @@ final class CallTexts {
         return commit == null ? "Resolve: roll back" : "Resolve: roll forward";
     }
 
-    private static String success(RegionReply.Answer answer) {
+    private String success(RegionReply.Answer answer) {
         return switch (answer) {
-            case RegionReply.Values _, RegionReply.Rows _, RegionReply.ProgramResult _ ->
-                    "the data";
+            case RegionReply.Values read ->
+                    read.values().stream()
+                            .map(value -> value == null ? "no row" : "value " + columns(value))
+                            .collect(Collectors.joining(", "));
+            case RegionReply.Rows scanned ->
+                    scanned.rows().isEmpty()
+                            ? "no rows"
+                            : listed(scanned.rows(), each -> row(each.key(), each.value()));
+            case RegionReply.ProgramResult _ -> "the query's result for this region";
             case RegionReply.Locked _ -> "lock granted";
             case RegionReply.Validated _ -> "no change found";
             case RegionReply.Prewritten prewritten ->
@@ -165,8 +190,50 @@ final class CallTexts {
         return "txn " + (char) ('A' + transactions.getOrDefault(start, 0) % LETTERS);
     }
 
+    private String change(LoggedChange change) {
+        String verb =
+                switch (change.kind()) {
+                    case LOCK -> "lock ";
+                    case PREWRITE -> "prewrite ";
+                    case COMMIT -> "commit ";
+                    case ROLLBACK -> "roll back ";
+                };
+        return verb + row(change.key(), change.value());
+    }
+
+    /// Describes each row, or only counts them if they are many.
+    private static <T> String listed(List<T> rows, Function<T, String> text) {
+        return rows.size() > ROWS_SHOWN_MAX
+                ? rows.size() + " rows"
+                : rows.stream().map(text).collect(Collectors.joining(", "));
+    }
+
+    /// Describes the columns of a stored row, whose layout is in `docs/internals/storage-format.md`.
+    private String columns(ByteSlice row) {
+        List<String> columns = new ArrayList<>();
+        ByteReader in = new ByteReader(row.slice(1));
+        while (in.remaining() > 0) {
+            int tag = in.getVarInt();
+            if (tag == 0) {
+                // The id of the row's writer comes last.
+                break;
+            }
+            columns.add((tag & 1) == 1 ? "null" : columnText.apply(in.getBytes()));
+        }
+        return String.join("|", columns);
+    }
+
+    private static String integer(ByteSlice column) {
+        long zigzag = new ByteReader(column).getVarLong();
+        return Long.toString((zigzag >>> 1) ^ -(zigzag & 1));
+    }
+
     private static String rows(List<ByteSlice> keys) {
         return keys.stream().map(CallTexts::row).collect(Collectors.joining(", "));
+    }
+
+    private String row(ByteSlice key, @Nullable ByteSlice value) {
+        return value == null ? row(key) : row(key) + " = " + columns(value);
     }
 
     /// A key ends in its integer, with the sign bit inverted.

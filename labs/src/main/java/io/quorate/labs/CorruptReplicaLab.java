@@ -65,7 +65,7 @@ final class CorruptReplicaLab {
                 "CREATE TABLE payment (id int PRIMARY KEY, payee text)",
                 "ALTER TABLE payment TRANSFER LEADER TO 1");
         region = cluster.watch("payment").getFirst();
-        cluster.observer().showContents(CorruptReplicaLab::nameIn);
+        cluster.observer().showColumns(ByteSlice::toUtf8);
         cluster.observer().showFacts(node -> List.of("stored payees: " + storedNames(node)));
         cluster.observer()
                 .printRaft(message ->

@@ -38,10 +38,10 @@ final class Observer {
     private final Map<NodeId, Stores> stores = new HashMap<>();
     private final Map<GroupId, String> groups = new LinkedHashMap<>();
 
-    /// The data of entries, as the nodes sent or received it. To read it from their logs would disturb the simulated disks.
-    private final Map<Slot, ByteSlice> contents = new HashMap<>();
+    /// The entries as the nodes sent or received them. To read them from their logs would disturb the simulated disks.
+    private final Map<Slot, LogEntry> contents = new HashMap<>();
 
-    private Function<ByteSlice, String> contentText = _ -> "";
+    private Function<ByteSlice, String> contentText = texts::entry;
     private Function<NodeId, List<String>> facts = _ -> List.of();
     private Predicate<RaftMessage> printedRaft = _ -> false;
     private Predicate<Call> printedCalls = _ -> true;
@@ -73,6 +73,11 @@ final class Observer {
 
     void showContents(Function<ByteSlice, String> text) {
         contentText = text;
+    }
+
+    /// Chooses how to show the stored bytes of a column; by default as an integer.
+    void showColumns(Function<ByteSlice, String> text) {
+        texts.showColumns(text);
     }
 
     /// @param source is asked about running nodes only
@@ -119,17 +124,17 @@ final class Observer {
     }
 
     void raft(NodeId from, NodeId to, RaftMessage message, BiConsumer<Timeline, Action> report) {
-        String group = groups.get(message.group());
-        if (group == null) {
-            return;
-        }
+        // A group may be watched later, when these entries are still among its last.
         for (LogEntry entry : message.entries()) {
             holds(from, message.group(), entry);
             holds(to, message.group(), entry);
         }
+        String group = groups.get(message.group());
+        if (group == null) {
+            return;
+        }
         String text =
-                message.describe(
-                        entry -> shown(entry.index(), entry.term(), entry.data()).toString());
+                message.describe(entry -> shown(entry.index(), entry.term(), entry).toString());
         if (text != null && timeline.recordsMessages()) {
             report.accept(
                     timeline,
@@ -144,7 +149,7 @@ final class Observer {
 
     /// Records the data that an entry has on a node, unless that is known already.
     void holds(NodeId node, GroupId group, LogEntry entry) {
-        contents.putIfAbsent(new Slot(node, group, entry.index(), entry.term()), entry.data());
+        contents.putIfAbsent(new Slot(node, group, entry.index(), entry.term()), entry);
     }
 
     private NodeState stateOf(NodeId node) {
@@ -178,18 +183,28 @@ final class Observer {
                 index <= view.lastIndex();
                 index++) {
             long term = view.termAt(index);
+            LogEntry entry = contents.get(new Slot(node, group, index, term));
             if (term > 0) {
-                log.add(shown(index, term, contents.get(new Slot(node, group, index, term))));
+                // A log knows the index and term of the state that its first entry follows.
+                boolean isBase = entry == null && index > 1 && view.termAt(index - 1) == 0;
+                log.add(
+                        isBase
+                                ? new NodeState.Entry(index, term, "snapshot")
+                                : shown(index, term, entry));
             }
         }
         return log;
     }
 
-    private NodeState.Entry shown(long index, long term, @Nullable ByteSlice data) {
-        return new NodeState.Entry(
-                index,
-                term,
-                data == null ? "" : data.isEmpty() ? "no-op" : contentText.apply(data));
+    private NodeState.Entry shown(long index, long term, @Nullable LogEntry entry) {
+        return new NodeState.Entry(index, term, entry == null ? "" : contentOf(entry));
+    }
+
+    private String contentOf(LogEntry entry) {
+        if (!entry.isCommand()) {
+            return "members";
+        }
+        return entry.data().isEmpty() ? "no-op" : contentText.apply(entry.data());
     }
 
     private @Nullable List<String> locksOf(@Nullable RegionStore regions, GroupId group) {

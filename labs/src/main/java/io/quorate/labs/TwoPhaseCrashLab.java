@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// The failure that blocks classic two-phase commit. Here the primary key's replicated record is the decision, so
 /// any reader can finish the transaction without its coordinator.
 final class TwoPhaseCrashLab implements Tap {
-    private static final String READ = "SELECT balance FROM account ORDER BY id";
+    /// Reads a short range, so that the regions reply with rows instead of running the query.
+    private static final String READ =
+            "SELECT balance FROM account WHERE id BETWEEN 1 AND 2 ORDER BY id";
 
     /// More than the 3 s that the locks of a short transaction live. Until then a reader only passes over them.
     private static final Duration LOCK_EXPIRY = Duration.ofSeconds(5);
@@ -77,7 +79,8 @@ final class TwoPhaseCrashLab implements Tap {
                 yes. After a crash the survivors can then decide alone: commit if one of them has a
                 pre-commit, else abort. That mends the blocking, provided that a silent node is
                 really dead. It does not mend a partition or a long pause: a side with a pre-commit
-                commits, while the other aborts. And every commit pays for the extra round.
+                commits, while the other aborts. And every commit pays for the extra round. The lab
+                three-phase shows both.
                 """);
         timeline.part("What does Quorate do instead?");
         timeline.explain(

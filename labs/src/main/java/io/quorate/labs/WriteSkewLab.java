@@ -16,6 +16,7 @@ final class WriteSkewLab {
     static void run(LabRun run) {
         Timeline timeline = run.timeline();
         LabCluster cluster = new LabCluster(run, LabCluster.Routing.DIRECT);
+        cluster.observer().showColumns(onCall -> Boolean.toString(onCall.get(0) != 0));
         LabClient first = cluster.connect("T1", LabCluster.N1);
         LabClient second = cluster.connect("T2", LabCluster.N2);
         first.setUp(

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What a region's log holds. Every entry names the epoch it was made for: applied at another one it
 /// does nothing, on every replica alike.
-sealed interface RegionEntry {
+public sealed interface RegionEntry {
     int VERSION = 1;
     int WRITE = 1;
     int SPLIT = 2;

@@ -3,6 +3,7 @@ package io.quorate.raftstore.internal.inspect;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
 import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.RaftBatch;
@@ -157,6 +158,7 @@ public final class RaftMessage {
     }
 
     private static LogEntry view(Entry entry) {
-        return new LogEntry(entry.index(), entry.term(), entry.data());
+        return new LogEntry(
+                entry.index(), entry.term(), entry.data(), entry.kind() == EntryKind.NORMAL);
     }
 }
