@@ -1,5 +1,9 @@
 package io.quorate.labs;
 
+import io.quorate.labs.model.GeneralsLab;
+import io.quorate.labs.model.HandshakeLab;
+import io.quorate.labs.model.QuorumLab;
+import io.quorate.labs.model.ThreePhaseLab;
 import io.quorate.labs.timeline.HtmlReport;
 import io.quorate.labs.timeline.Recording;
 import io.quorate.labs.timeline.TextReport;
@@ -18,10 +22,18 @@ public final class LabScript {
     private final String title;
     private final @Nullable String rule;
     private final Consumer<LabRun> steps;
+    private final boolean isModel;
     private final boolean isRuleOff;
 
+    /// Null if the simulator prints a hang itself.
+    private final @Nullable Consumer<String> hangListener;
+
+    private interface Model {
+        void run(SimWorld world, Timeline timeline, boolean isRuleOff);
+    }
+
     LabScript(String id, String title, @Nullable String rule, Consumer<LabRun> steps) {
-        this(id, title, rule, steps, false);
+        this(id, title, rule, steps, false, false, null);
     }
 
     private LabScript(
@@ -29,12 +41,21 @@ public final class LabScript {
             String title,
             @Nullable String rule,
             Consumer<LabRun> steps,
-            boolean isRuleOff) {
+            boolean isModel,
+            boolean isRuleOff,
+            @Nullable Consumer<String> hangListener) {
         this.id = id;
         this.title = title;
         this.rule = rule;
         this.steps = steps;
+        this.isModel = isModel;
         this.isRuleOff = isRuleOff;
+        this.hangListener = hangListener;
+    }
+
+    private static LabScript model(String id, String title, String rule, Model model) {
+        Consumer<LabRun> steps = run -> model.run(run.world(), run.timeline(), run.isRuleOff());
+        return new LabScript(id, title, rule, steps, true, false, null);
     }
 
     /// Every lab. A new one is listed here, since the released enum [Lab] cannot gain constants.
@@ -56,7 +77,27 @@ public final class LabScript {
                                         "corrupt-replica",
                                         "Wrong bytes, checksums, and a node that lies (Byzantine fault)",
                                         "The replicas of a region compare checksums of their data.",
-                                        CorruptReplicaLab::run)))
+                                        CorruptReplicaLab::run),
+                                model(
+                                        "handshake",
+                                        "Why a handshake takes three messages",
+                                        "A server opens a connection only when the client has returned the server's new number.",
+                                        HandshakeLab::run),
+                                model(
+                                        "four-generals",
+                                        "Four generals outvote a traitor (Byzantine agreement)",
+                                        "The lieutenants tell each other their orders, and follow the majority.",
+                                        GeneralsLab::run),
+                                model(
+                                        "quorum-overwrite",
+                                        "An overwrite breaks quorums with R + W > N",
+                                        "A reader returns a value only when W replicas have it, and writes it back if need be.",
+                                        QuorumLab::run),
+                                model(
+                                        "three-phase",
+                                        "Three-phase commit in a crash and in a partition",
+                                        "Without the coordinator, only a majority of the participants may decide.",
+                                        ThreePhaseLab::run)))
                 .toList();
     }
 
@@ -74,12 +115,22 @@ public final class LabScript {
         return rule;
     }
 
+    /// Whether it runs a model of a protocol that Quorate does not use, instead of Quorate's own classes.
+    public boolean isModel() {
+        return isModel;
+    }
+
     /// The same lab with its [#rule] turned off, so that checks fail. Throws [IllegalStateException] if it has none.
     public LabScript withRuleOff() {
         if (rule == null) {
             throw new IllegalStateException("the lab " + id + " has no safety rule to turn off");
         }
-        return new LabScript(id, title, rule, steps, true);
+        return new LabScript(id, title, rule, steps, isModel, true, hangListener);
+    }
+
+    /// Returns the same lab, which tells a listener on another thread if its run hangs and may never return.
+    public LabScript reportingHangTo(Consumer<String> listener) {
+        return new LabScript(id, title, rule, steps, isModel, isRuleOff, listener);
     }
 
     /// Prints the timeline, which is the same for the same seed. Returns whether all checks passed.
@@ -97,6 +148,9 @@ public final class LabScript {
     /// A lab that ends with an exception still prints its steps so far.
     private Recording record(long seed, PrintWriter out) {
         try (SimWorld world = new SimWorld(seed)) {
+            if (hangListener != null) {
+                world.reportHangTo(hangListener);
+            }
             Timeline timeline = new Timeline(world);
             Recording recording;
             try {
@@ -110,6 +164,7 @@ public final class LabScript {
                                 id,
                                 title,
                                 seed,
+                                isModel,
                                 rule,
                                 isRuleOff,
                                 timeline.finish(),

@@ -1,5 +1,5 @@
-/// The labs of `quorate lab`. Each runs real nodes in the simulator, injects a failure, prints the events that it
-/// observes, and checks the outcome.
+/// The labs of `quorate lab`. Each runs real nodes or a small model in the simulator, injects a failure, prints the
+/// events that it observes, and checks the outcome.
 @NullMarked
 package io.quorate.labs;
 

@@ -36,12 +36,37 @@
     Fetch: 'The shuffle: a node collects its share of an earlier task\'s output.',
   };
 
+  // The same for the labs that are models.
+  const MODEL_MEANINGS = {
+    SYN: 'The client asks for a connection, and names a new number x.',
+    'SYN-ACK': 'The server returns x, which shows the client that this answer is new. It names a new number y of its own.',
+    ACK: 'The third message: the client returns y, which shows the server that the client is there now.',
+    PAY: 'The data of the connection: a payment of 10.',
+    DONE: 'The server confirms the payment, which ends the connection.',
+    RST: 'The client has not asked for this connection, and tells the server to drop it.',
+    Order: 'Round one: the commander sends each lieutenant an order. A traitor may send any.',
+    Relay: 'Round two: a lieutenant tells the others what the commander has told it. A traitor may lie.',
+    Get: 'The reader asks all N replicas, and waits for R replies.',
+    Has: 'The replica returns its value and version. Of R replies, the highest version wins.',
+    Put: 'The replica takes this value unless it has a newer version. The sender waits for W replies.',
+    Stored: 'The replica now has that version or a newer one.',
+    Prepare: 'The coordinator asks for votes.',
+    prepared: 'The participant has voted yes. It may no longer abort by itself, and it does not know the other votes.',
+    PreCommit: 'All have voted yes. The receiver notes that, but does not commit yet.',
+    'pre-committed': 'The participant knows that all have voted yes, and will not join a majority for an abort.',
+    PreAbort: 'The sender gathers a majority for an abort.',
+    'pre-aborted': 'The participant will not join a majority for a commit.',
+    Commit: 'The decision is to commit. It is final.',
+    Abort: 'The decision is to abort. It is final.',
+    State: 'The termination protocol: a participant that has waited too long asks how far the others are.',
+  };
+
   const byId = id => document.getElementById(id);
   const recording = JSON.parse(byId('recording').textContent);
   const all = recording.steps.map(({action, ...step}, id) => ({...action, ...step, id}));
   const clients = [...new Set(all.filter(step => step.kind === 'STATEMENT').map(step => step.from))];
   const isMessage = step => ['REQUEST', 'REPLY', 'RAFT'].includes(step.kind);
-  const nameOf = step => step.text.split(/\W/)[0];
+  const nameOf = step => step.text.split(/[^\w-]/)[0];
   const isFailure = step => step.kind === 'FAILED_CHECK';
 
   // The steps that the reader has chosen to see, and the current one's place among them.
@@ -51,6 +76,8 @@
   function start() {
     document.title = byId('title').textContent = recording.title;
     byId('command').textContent = `quorate lab ${recording.lab} --seed ${recording.seed}${recording.isRuleOff ? ' --break' : ''}`;
+    document.body.classList.toggle('model', recording.isModel);
+    byId('model').hidden = !recording.isModel;
     if (recording.rule) {
       byId('rule').append(recording.isRuleOff ? element('b', 'tone-red', 'Rule turned off: ') : element('b', '', 'Rule: '), recording.rule);
     }
@@ -101,10 +128,11 @@
     byId('current').replaceChildren(...describe(step));
     byId('drawing').replaceChildren(draw());
     removeOverlappingLabels();
-    byId('nodes').replaceChildren(...step.nodes.map((node, i) => nodeCard(node, (steps[place - 1] ?? step).nodes[i])));
+    byId('nodes').replaceChildren(...step.nodes.map(node =>
+      nodeCard(node, steps[place - 1]?.nodes.find(each => each.node === node.node) ?? node)));
 
     const list = byId('steps');
-    [...list.children].forEach((row, i) => row.setAttribute('aria-current', i === place));
+    [...list.children].forEach((row, i) => { row.setAttribute('aria-current', i === place); });
     list.scrollTop = list.children[place].offsetTop - list.clientHeight / 2;
   }
 
@@ -126,7 +154,7 @@
       const seen = steps.findLast(each => each.id < step.id && ['RESULT', 'EVENT'].includes(each.kind));
       return `This should hold, and does not. Last seen: ${seen.to} ${seen.kind === 'RESULT' ? 'got ' : ''}${seen.text}`;
     }
-    return isMessage(step) ? MEANINGS[nameOf(step)] ?? '' : '';
+    return isMessage(step) ? (recording.isModel ? MODEL_MEANINGS : MEANINGS)[nameOf(step)] ?? '' : '';
   }
 
   function actorsOf(step) {
@@ -167,8 +195,9 @@
     return drawLanes({lanes, marks, arrows, start, end: start + columns, cursor: place, width, title: 'Messages'});
   }
 
-  // A message is labelled with its name, and any other step with its first words.
+  // A message of Quorate is labelled with its name, and any other step with its first words.
   function labelOf(step) {
+    if (recording.isModel && isMessage(step)) return step.text;
     if (['REQUEST', 'RAFT', 'STATEMENT'].includes(step.kind)) return nameOf(step);
     return step.text.length <= LABEL_CHARS + 1 ? step.text : `${step.text.slice(0, LABEL_CHARS).replace(/ \S*$/, '')}…`;
   }

@@ -17,19 +17,36 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BrokenRulesTest {
     /// For each lab, a pattern of the wrong answer and the check that then fails.
     private static final Map<String, String> ANOMALIES =
-            Map.of(
-                    "lost-reply", "-> 120\n.*FAILED +a deposit",
-                    "log-conflict",
-                            "(?s)applies index 4 of term 1: x = 3.*FAILED +all replicas applied",
-                    "stale-leader", "serves the read: x = 1\n.*FAILED +it did not serve",
-                    "partition",
-                            "(?s)-> UPDATE 1\n[^\n]*FAILED +the minority cannot write.*-> 20\n.*-> 30\n",
-                    "two-phase-crash", "-> 70, 100\n.*FAILED +a crash after the decision",
-                    "contention", "-> 1\n.*FAILED +the counter equals",
-                    "write-skew", "-> 0\n.*FAILED +SERIALIZABLE",
-                    "read-consistency",
-                            "follower +saw .*NOT linearizable\n.*FAILED +follower reads",
-                    "corrupt-replica", "-> alicd\n.*FAILED +the replica with the wrong row");
+            Map.ofEntries(
+                    Map.entry("lost-reply", "-> 120\n.*FAILED +a deposit"),
+                    Map.entry(
+                            "log-conflict",
+                            "(?s)applies index 4 of term 1: x = 3.*FAILED +all replicas applied"),
+                    Map.entry("stale-leader", "serves the read: x = 1\n.*FAILED +it did not serve"),
+                    Map.entry(
+                            "partition",
+                            "(?s)-> UPDATE 1\n[^\n]*FAILED +the minority cannot write.*-> 20\n.*-> 30\n"),
+                    Map.entry(
+                            "two-phase-crash", "-> 70, 100\n.*FAILED +a crash after the decision"),
+                    Map.entry("contention", "-> 1\n.*FAILED +the counter equals"),
+                    Map.entry("write-skew", "-> 0\n.*FAILED +SERIALIZABLE"),
+                    Map.entry(
+                            "read-consistency",
+                            "follower +saw .*NOT linearizable\n.*FAILED +follower reads"),
+                    Map.entry(
+                            "corrupt-replica",
+                            "-> alicd\n.*FAILED +the replica with the wrong row"),
+                    Map.entry(
+                            "handshake", "has received 20,.*\n.*FAILED +the payment is made once"),
+                    Map.entry(
+                            "four-generals",
+                            "(will attack.*will retreat|will retreat.*will attack).*\n.*FAILED +the loyal lieutenants agree"),
+                    Map.entry(
+                            "quorum-overwrite",
+                            "returned 10, 20, 10: NOT linearizable\n.*FAILED +no read returns"),
+                    Map.entry(
+                            "three-phase",
+                            "p1 is committed, p2 is aborted, p3 is aborted\n.*FAILED +all that decide"));
 
     static Stream<LabScript> safetyLabs() {
         return LabScript.all().stream().filter(lab -> lab.rule() != null);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Map;
@@ -30,7 +31,7 @@ class LabTest {
                             "n1>n3 +AppendEntries[^\n]*LOST.*n3>n1 +PreVote[^\n]*LOST"),
                     Map.entry(
                             "two-phase-crash",
-                            "roll back.*roll forward.*administrator.*three-phase commit"),
+                            "roll back.*row 1 = 100.*roll forward.*row 2 = 130.*administrator.*three-phase commit"),
                     Map.entry("contention", "conflict: txn A has changed row 1.*lock granted"),
                     Map.entry(
                             "write-skew", "Validate the reads.*conflict: txn . has changed row 1"),
@@ -41,7 +42,19 @@ class LabTest {
                             "ReadIndex.*saw write 1, read 0, write 2, read 0: NOT linearizable"),
                     Map.entry(
                             "corrupt-replica",
-                            "CRC is wrong.*SHA-256.*n1>n2 +AppendEntries[^\n]*chuck"));
+                            "CRC is wrong.*SHA-256.*n1>n2 +AppendEntries[^\n]*chuck"),
+                    Map.entry(
+                            "handshake",
+                            "has its y back.*old copies.*refuses the PAY.*SYN-ACK.*RST"),
+                    Map.entry(
+                            "four-generals",
+                            "Order attack.*Relay retreat.*lt1 +decides to retreat, from the votes attack, retreat\n"),
+                    Map.entry(
+                            "quorum-overwrite",
+                            "writes x=20 v2 back.*returned 10, 20, 20: linearizable"),
+                    Map.entry(
+                            "three-phase",
+                            "p1 is committed, p2 is prepared.*PreAbort.*p1 +is blocked: it finds no majority"));
 
     @ParameterizedTest
     @MethodSource("io.quorate.labs.LabScript#all")
@@ -60,6 +73,18 @@ class LabTest {
         assertThat(run(Lab.LOG_CONFLICT.script(), 1))
                 .isEqualTo(run(Lab.LOG_CONFLICT.script(), 1))
                 .isNotEqualTo(run(Lab.LOG_CONFLICT.script(), 2).replace("seed 2", "seed 1"));
+    }
+
+    @Test
+    void theLogsOfTwoPhaseCrashShowThePrewritesAndTheDecision() throws IOException {
+        StringBuilder page = new StringBuilder();
+        assertThat(Lab.TWO_PHASE_CRASH.script().run(1, new PrintWriter(new StringWriter()), page))
+                .isTrue();
+        assertThat(page.toString())
+                .contains(
+                        "\"content\":\"prewrite row 2 = 130\"",
+                        "\"content\":\"roll back row 1\"",
+                        "\"content\":\"commit row 1 = 70\"");
     }
 
     private static String run(LabScript lab, long seed) {

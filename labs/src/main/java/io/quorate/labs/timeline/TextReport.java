@@ -12,22 +12,34 @@ import java.util.stream.Collectors;
 public final class TextReport {
     private static final String INDENT = " ".repeat(12);
     private static final Pattern PROSE_LINE = Pattern.compile("(.{1,88})(?: |$)");
+    private static final int ACTOR_WIDTH_MIN = 8;
 
     private final PrintWriter out;
+    private final int actorWidth;
     private long partNanos;
 
-    private TextReport(PrintWriter out) {
+    private TextReport(PrintWriter out, List<Step> steps) {
         this.out = out;
+        this.actorWidth =
+                steps.stream()
+                        .map(Step::action)
+                        .filter(action -> action.kind().isMessage())
+                        .mapToInt(action -> route(action).length())
+                        .reduce(ACTOR_WIDTH_MIN, Math::max);
     }
 
     public static void print(Recording recording, PrintWriter out) {
         out.printf("%s, seed %d%n", recording.title(), recording.seed());
+        if (recording.isModel()) {
+            out.println(
+                    "A small model on the simulator's network. Quorate does not use this protocol.");
+        }
         if (recording.rule() != null) {
             out.printf(
                     "%s: %s%n",
                     recording.isRuleOff() ? "Rule TURNED OFF" : "Rule", recording.rule());
         }
-        new TextReport(out)
+        new TextReport(out, recording.steps())
                 .printSteps(
                         recording.steps().stream()
                                 .filter(step -> !step.action().isDetail())
@@ -74,13 +86,17 @@ public final class TextReport {
             case REQUEST, REPLY, RAFT ->
                     printLine(
                             step,
-                            action.from() + ">" + action.to(),
+                            route(action),
                             action.text()
                                     + (step.isLost() ? "; LOST" : "")
                                     + (step.repeats() > 0
                                             ? " (and " + step.repeats() + " more)"
                                             : ""));
         }
+    }
+
+    private static String route(Action message) {
+        return message.from() + ">" + message.to();
     }
 
     private void printLogs(Step step) {
@@ -102,7 +118,7 @@ public final class TextReport {
     }
 
     private void printLine(Step step, String actor, String text) {
-        out.printf(
-                Locale.ROOT, "%8.3f s  %-8s %s%n", (step.nanos() - partNanos) / 1e9, actor, text);
+        String padded = actor + " ".repeat(Math.max(0, actorWidth - actor.length()));
+        out.printf(Locale.ROOT, "%8.3f s  %s %s%n", (step.nanos() - partNanos) / 1e9, padded, text);
     }
 }

@@ -64,7 +64,7 @@ public final class Timeline {
         add(Kind.EVENT, actor, actor, what);
     }
 
-    public void fault(NodeId node, String what) {
+    public void fault(Object node, String what) {
         add(Kind.FAULT, node, node, what);
     }
 

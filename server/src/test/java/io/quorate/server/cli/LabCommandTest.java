@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,39 @@ class LabCommandTest {
         Path page = directory.resolve("missing/lab.html");
         assertThat(run(1, "lab", "stale-leader", "--html", page.toString()))
                 .isEqualToIgnoringNewLines("quorate: " + page + ": no such file or directory");
+    }
+
+    @Test
+    void aLabThatHangsEndsWithItsOwnStatusAndOneLine() throws InterruptedException {
+        Semaphore end = new Semaphore(0);
+        try {
+            assertUnfinished(
+                    "the run hangs",
+                    hang -> {
+                        hang.accept("the run hangs");
+                        end.acquireUninterruptibly();
+                        return true;
+                    });
+        } finally {
+            end.release();
+        }
+    }
+
+    @Test
+    void aFailureOfTheSimulatorIsNoAnomaly() throws InterruptedException {
+        assertUnfinished(
+                "uncaught in n1",
+                _ -> {
+                    throw new AssertionError("uncaught in n1\nseed 1\n    at a.Frame");
+                });
+    }
+
+    private static void assertUnfinished(String reason, LabCommand.Run run)
+            throws InterruptedException {
+        StringWriter text = new StringWriter();
+        assertThat(LabCommand.statusOf(run, new PrintWriter(text))).isEqualTo(3);
+        assertThat(text.toString().lines())
+                .containsExactly("quorate: the lab could not finish: " + reason);
     }
 
     private static String run(int status, String... arguments) {

@@ -70,7 +70,8 @@ class LabPageTest {
         assertThat(text("#rule")).startsWith("Rule turned off");
         goTo("is killed");
         assertThat(text("#nodes"))
-                .contains("n1 is down", "row 2 is prewritten by txn A, whose primary is row 1");
+                .contains("n1 is down", "row 2 is prewritten by txn A, whose primary is row 1")
+                .contains("prewrite row 2 = 130", "commit row 1 = 70");
         assertThat(text("#steps"))
                 .contains("Commit row 2 for txn A LOST")
                 .doesNotContain("AppendEntries");
@@ -82,6 +83,16 @@ class LabPageTest {
         browser.click("//button[@id='anomaly']");
         assertThat(text("#current")).contains("FAILED", "reader got 70, 100");
         browser.screenshot("lab-anomaly");
+    }
+
+    @Test
+    void aModelSaysSoAndExplainsItsMessages() throws Exception {
+        open(lab("handshake"));
+        assertThat(text("body"))
+                .contains("Quorate does not use this protocol")
+                .doesNotContain("Raft");
+        goTo("SYN-ACK");
+        assertThat(text("#current")).contains("The server returns x");
     }
 
     @ParameterizedTest
