@@ -18,4 +18,10 @@ public interface InternalClient extends Client {
                 @Override
                 public void disconnect() {}
             };
+
+    /// Returns whether its statements first catch up with the cluster's catalog, which needs a
+    /// majority. A client that says no reads no table, and checks the node's catalog itself.
+    default boolean needsCurrentCatalog() {
+        return true;
+    }
 }

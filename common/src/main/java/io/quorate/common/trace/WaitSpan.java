@@ -1,0 +1,71 @@
+package io.quorate.common.trace;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/// The one span of a wait for a row that takes several requests. For one thread.
+///
+/// While it is open, the spans of the requests become its children. Those of a request that did not
+/// get the lock are removed. At the end it takes over the time of the requests' own wait spans, and
+/// the remaining children move to its parent.
+public final class WaitSpan {
+    private final SpanBuffer buffer;
+    private final int id;
+    private final int parent;
+    private Wait wait;
+    private long startNanos;
+    private long endNanos;
+
+    /// @param id of an open span
+    /// @param afterId the spans after this one that waited for the same key are part of the wait
+    public WaitSpan(SpanBuffer buffer, int id, int parent, Wait wait, int afterId, long nowNanos) {
+        this.buffer = buffer;
+        this.id = id;
+        this.parent = parent;
+        this.wait = wait;
+        startNanos = nowNanos;
+        endNanos = nowNanos;
+        absorbWaitsAfter(afterId);
+    }
+
+    /// Notes that the last request has not got the lock either.
+    public void goOn(long nowNanos) {
+        Set<Integer> inside = new HashSet<>(Set.of(id));
+        buffer.remove(id, span -> inside.contains(span.parent()) && inside.add(span.id()));
+        endNanos = nowNanos;
+    }
+
+    /// Adds the span to its buffer.
+    public void end(int node) {
+        absorbWaitsAfter(id);
+        buffer.moveChildren(id, parent);
+        long nanos = endNanos - startNanos;
+        buffer.add(
+                new Span(
+                        id,
+                        parent,
+                        node,
+                        Step.LOCK_WAIT.spanName(),
+                        "",
+                        startNanos,
+                        nanos,
+                        wait.lasting(nanos)));
+    }
+
+    private void absorbWaitsAfter(int afterId) {
+        for (Span span : buffer.remove(afterId, this::isForSameRow)) {
+            Wait part = span.lockWait();
+            if (part != null && span.startNanos() - startNanos < 0) {
+                // The first part has the holder and the queue of the beginning.
+                startNanos = span.startNanos();
+                wait = part;
+            }
+            endNanos += Math.max(0, span.startNanos() + span.nanos() - endNanos);
+        }
+    }
+
+    private boolean isForSameRow(Span span) {
+        Wait other = span.lockWait();
+        return other != null && other.kind() == Wait.Kind.ROW && other.key().equals(wait.key());
+    }
+}
