@@ -235,25 +235,29 @@ public final class Trace {
         return innermost == null ? 0 : innermost.id();
     }
 
-    /// Returns the id of the span that began last on any thread; 0 if there is none.
-    public int lastSpanId() {
-        return spans == null ? 0 : spans.lastId();
-    }
-
     /// Begins the span of a wait that takes several requests, which [#closeWait] ends. Returns null
     /// if no further span is recorded.
-    ///
-    /// @param afterId the value of [#lastSpanId] before the first request
-    public @Nullable WaitSpan openWait(Env env, Wait wait, int afterId) {
+    public @Nullable WaitSpan openWait(Env env, Wait wait) {
         SpanBuffer buffer = spans;
         int id = buffer == null ? 0 : buffer.nextId();
         if (buffer == null || id <= 0) {
             return null;
         }
         long nowNanos = env.clock().nanos();
-        WaitSpan span = new WaitSpan(buffer, id, spanId(), wait, afterId, nowNanos);
+        WaitSpan span = new WaitSpan(buffer, id, spanId(), wait, statementSpanId(), nowNanos);
         innermost = new OpenSpan(id, innermost, nowNanos);
         return span;
+    }
+
+    /// Returns the id of the open span just below the root, or else of the root.
+    private int statementSpanId() {
+        int id = 0;
+        for (OpenSpan open = innermost; open != null; open = open.parent()) {
+            if (id == 0 || open.parent() != null) {
+                id = open.id();
+            }
+        }
+        return id;
     }
 
     /// Ends the innermost span, which [#openWait] began.

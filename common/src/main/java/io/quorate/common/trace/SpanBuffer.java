@@ -68,11 +68,6 @@ public final class SpanBuffer {
                 + (wait == null ? 0 : SPAN_BYTES + wait.key().length());
     }
 
-    /// Returns the id of the span that began last; 0 if there is none.
-    public synchronized int lastId() {
-        return lastId;
-    }
-
     /// Removes and returns some spans that have ended. They no longer count towards the limit.
     ///
     /// @param isRemoved is asked about the spans after `afterId`, in the order of their ids

@@ -1,6 +1,7 @@
 package io.quorate.common.trace;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /// The one span of a wait for a row that takes several requests. For one thread.
@@ -17,7 +18,7 @@ public final class WaitSpan {
     private long endNanos;
 
     /// @param id of an open span
-    /// @param afterId the spans after this one that waited for the same key are part of the wait
+    /// @param afterId the spans after this one that waited for the same key and holder are part of the wait
     public WaitSpan(SpanBuffer buffer, int id, int parent, Wait wait, int afterId, long nowNanos) {
         this.buffer = buffer;
         this.id = id;
@@ -25,7 +26,7 @@ public final class WaitSpan {
         this.wait = wait;
         startNanos = nowNanos;
         endNanos = nowNanos;
-        absorbWaitsAfter(afterId);
+        absorb(buffer.remove(afterId, span -> isForSameRow(span) && hasSameHolder(span)));
     }
 
     /// Notes that the last request has not got the lock either.
@@ -37,7 +38,7 @@ public final class WaitSpan {
 
     /// Adds the span to its buffer.
     public void end(int node) {
-        absorbWaitsAfter(id);
+        absorb(buffer.remove(id, this::isForSameRow));
         buffer.moveChildren(id, parent);
         long nanos = endNanos - startNanos;
         buffer.add(
@@ -52,8 +53,8 @@ public final class WaitSpan {
                         wait.lasting(nanos)));
     }
 
-    private void absorbWaitsAfter(int afterId) {
-        for (Span span : buffer.remove(afterId, this::isForSameRow)) {
+    private void absorb(List<Span> parts) {
+        for (Span span : parts) {
             Wait part = span.lockWait();
             if (part != null && span.startNanos() - startNanos < 0) {
                 // The first part has the holder and the queue of the beginning.
@@ -62,6 +63,11 @@ public final class WaitSpan {
             }
             endNanos += Math.max(0, span.startNanos() + span.nanos() - endNanos);
         }
+    }
+
+    private boolean hasSameHolder(Span span) {
+        Wait other = span.lockWait();
+        return other != null && other.holder() == wait.holder();
     }
 
     private boolean isForSameRow(Span span) {

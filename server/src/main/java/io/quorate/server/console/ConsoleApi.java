@@ -56,9 +56,7 @@ public final class ConsoleApi implements Function<Request, Response> {
                 }
                 default -> {
                     Login login = loginOf(running.sql(), request);
-                    yield login == null
-                            ? unauthorized(LOG_IN)
-                            : page(running, login, request);
+                    yield login == null ? unauthorized(LOG_IN) : page(running, login, request);
                 }
             };
         } catch (QuorateException error) {
@@ -141,7 +139,9 @@ public final class ConsoleApi implements Function<Request, Response> {
                             HistoryPages.CHART_STEPS,
                             pages ->
                                     pages.charts(
-                                            node.sql().isMonitor(login.user()) ? node.sql().clusterEvents() : List.of()));
+                                            node.sql().isMonitor(login.user())
+                                                    ? node.sql().clusterEvents()
+                                                    : List.of()));
             case "GET /api/slow-statements" ->
                     history(
                             node,
@@ -171,7 +171,11 @@ public final class ConsoleApi implements Function<Request, Response> {
         Period period = Period.of(request.query(), Instant.now().getEpochSecond(), steps);
         return period == null
                 ? Response.text(400, Period.USAGE)
-                : records(node, login, request, sql -> read.apply(new HistoryPages(node.sql(), sql, period)));
+                : records(
+                        node,
+                        login,
+                        request,
+                        sql -> read.apply(new HistoryPages(node.sql(), sql, period)));
     }
 
     private static Response traces(NodeMonitor node, Login login, Request request, String query) {

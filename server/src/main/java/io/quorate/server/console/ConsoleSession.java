@@ -35,7 +35,8 @@ final class ConsoleSession implements AutoCloseable {
     private final Session session;
     private boolean hidesKeys;
 
-    private record Browser(InetSocketAddress address, boolean needsCurrentCatalog) implements InternalClient {
+    private record Browser(InetSocketAddress address, boolean needsMajority)
+            implements InternalClient {
         @Override
         public boolean isMonitored() {
             return false;

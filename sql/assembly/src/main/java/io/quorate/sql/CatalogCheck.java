@@ -23,9 +23,7 @@ final class CatalogCheck {
     /// The reply is 0 from a node that has loaded no catalog.
     private static final Service<Boolean, Long> SERVICE =
             new Service<>(
-                    "catalog-version",
-                    Codecs.versioned(1, Codecs.NOTHING),
-                    Codecs.of(Long.class));
+                    "catalog-version", Codecs.versioned(1, Codecs.NOTHING), Codecs.of(Long.class));
 
     private final Env env;
     private final SchemaManager schemas;

@@ -54,7 +54,6 @@ public final class LockWait implements AutoCloseable {
     private final long timeoutMillis;
     private final boolean holdsLocks;
     private final boolean yields;
-    private final int spanIdBefore = Trace.current().lastSpanId();
     private @Nullable ObservedWait observed;
     private long startedNanos;
     private boolean started;
@@ -176,8 +175,7 @@ public final class LockWait implements AutoCloseable {
                         env,
                         key,
                         holders.isEmpty() ? 0 : holders.getFirst().value(),
-                        started && earlier == null ? startedNanos : env.clock().nanos(),
-                        spanIdBefore);
+                        started && earlier == null ? startedNanos : env.clock().nanos());
     }
 
     private void endObservation() {

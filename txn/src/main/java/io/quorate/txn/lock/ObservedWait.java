@@ -17,11 +17,10 @@ final class ObservedWait {
     private final Runnable endObservation;
 
     /// @param holder the start timestamp of its transaction; 0 if it is unknown
-    /// @param afterSpanId the value of [Trace#lastSpanId] before the first slice
-    ObservedWait(Env env, ByteSlice key, long holder, long sinceNanos, int afterSpanId) {
+    ObservedWait(Env env, ByteSlice key, long holder, long sinceNanos) {
         this.env = env;
         this.key = key;
-        span = trace.openWait(env, Wait.forRow(key, holder, 0), afterSpanId);
+        span = trace.openWait(env, Wait.forRow(key, holder, 0));
         endObservation = env.metrics().keys().waiting(key, sinceNanos);
     }
 

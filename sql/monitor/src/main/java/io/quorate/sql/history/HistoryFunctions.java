@@ -96,9 +96,7 @@ public record HistoryFunctions(
         HistoryQuery query =
                 new HistoryQuery(
                         Series.METRICS, sinceMillis, untilMillis, stepMillis, Entry.ANY_ROLE);
-        return gather(env, nodes, query, _ -> {}).stream()
-                .flatMap(MetricSeries::cpuSteps)
-                .toList();
+        return gather(env, nodes, query, _ -> {}).stream().flatMap(MetricSeries::cpuSteps).toList();
     }
 
     /// Erases the history of a table on all nodes, and throws unless each confirms that.

@@ -50,6 +50,8 @@ public final class HistoryRecorder implements NodeHistory {
                     .map(series -> new Tally(series, series.heldBytesMax()))
                     .toList();
 
+    private volatile boolean isClosed;
+
     // Guarded by this.
     private final MetricSeries metrics;
     private long runningSinceMillis;
@@ -115,6 +117,7 @@ public final class HistoryRecorder implements NodeHistory {
 
     @Override
     public void close() {
+        isClosed = true;
         sampler.stop();
         try {
             endStep();
@@ -177,7 +180,8 @@ public final class HistoryRecorder implements NodeHistory {
 
     private HistoryQuery.Reply answer(HistoryQuery query) {
         Deadline deadline = Deadline.in(env, HistoryQuery.TIMEOUT_NANOS);
-        HistoryQuery.Reply reply = read(query, deadline).await(env, deadline.leftNanos());
+        HistoryQuery.Reply reply =
+                isClosed ? null : read(query, deadline).await(env, deadline.leftNanos());
         return reply == null ? new HistoryQuery.Reply(List.of(), false) : reply;
     }
 

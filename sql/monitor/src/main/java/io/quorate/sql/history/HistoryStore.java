@@ -43,7 +43,9 @@ final class HistoryStore {
     HistoryStore(Env env, BooleanSupplier mayWrite) {
         this.env = env;
         this.mayWrite = mayWrite;
-        files = new HistoryFiles(env.disk(), () -> ClusterFeature.SHARED_HISTORY_TEXTS.isActive(env));
+        files =
+                new HistoryFiles(
+                        env.disk(), () -> ClusterFeature.SHARED_HISTORY_TEXTS.isActive(env));
         thread = env.tasks().startLoop("history-files", this::run);
     }
 

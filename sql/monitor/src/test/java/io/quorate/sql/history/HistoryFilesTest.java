@@ -56,7 +56,8 @@ class HistoryFilesTest {
                         .map(age -> StatementTexts.extraBytesMax(HistoryFiles.stepMillisAt(age)))
                         .sum();
         assertThat(steps * stepBytes + extraBytes).isLessThan(180_000_000);
-        assertThat(360 * stepBytes + StatementTexts.extraBytesMax(Step.SHORTEST_MILLIS)).isLessThan(HistoryFiles.FILE_BYTES_MAX);
+        assertThat(360 * stepBytes + StatementTexts.extraBytesMax(Step.SHORTEST_MILLIS))
+                .isLessThan(HistoryFiles.FILE_BYTES_MAX);
     }
 
     @Test

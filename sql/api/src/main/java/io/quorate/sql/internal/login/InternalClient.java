@@ -19,9 +19,14 @@ public interface InternalClient extends Client {
                 public void disconnect() {}
             };
 
-    /// Returns whether its statements first catch up with the cluster's catalog, which needs a
-    /// majority. A client that says no reads no table, and checks the node's catalog itself.
-    default boolean needsCurrentCatalog() {
+    /// Returns whether even its statements without tables renew the node's catalog and take a
+    /// timestamp. A client that says no has to check that catalog itself.
+    default boolean needsMajority() {
         return true;
+    }
+
+    /// As [#needsMajority()], for any client.
+    static boolean needsMajority(Client client) {
+        return !(client instanceof InternalClient own) || own.needsMajority();
     }
 }

@@ -82,7 +82,7 @@ public record SessionTransaction(
                         temporary,
                         locks,
                         state.open("a schema change"),
-                        !(client instanceof InternalClient own) || own.needsCurrentCatalog());
+                        InternalClient.needsMajority(client));
         Savepoints savepoints = new Savepoints(active, block, undo, settings, listeners, state);
         TransactionCompletion completion =
                 new TransactionCompletion(

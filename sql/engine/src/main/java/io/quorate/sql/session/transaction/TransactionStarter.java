@@ -44,7 +44,7 @@ public final class TransactionStarter {
     private final TemporaryObjects temporary;
     private final SessionLocks locks;
     private final Reservation changeMemory;
-    private final boolean needsCurrentCatalog;
+    private final boolean needsMajority;
 
     /// Whether the transaction has yet to run a statement.
     private boolean isUnused;
@@ -66,8 +66,8 @@ public final class TransactionStarter {
             TemporaryObjects temporary,
             SessionLocks locks,
             Reservation changeMemory,
-            boolean needsCurrentCatalog) {
-        this.needsCurrentCatalog = needsCurrentCatalog;
+            boolean needsMajority) {
+        this.needsMajority = needsMajority;
         this.active = active;
         this.block = block;
         this.visibleSchema = visibleSchema;
@@ -167,7 +167,7 @@ public final class TransactionStarter {
     /// Catches up with schema changes that this node may have missed. That needs other nodes, so not while it may
     /// read stale data without them.
     public void refreshSchema() {
-        if (needsCurrentCatalog
+        if (needsMajority
                 && active.readLagNanos() == 0
                 && !(isStaleAllowed() && manager.staleLagNanos() <= stalenessNanosMax())) {
             schemas.refresh();

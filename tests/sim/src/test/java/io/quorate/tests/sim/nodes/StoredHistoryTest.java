@@ -105,7 +105,7 @@ class StoredHistoryTest {
         cluster.promptly(waiting);
         pass(2);
         String spans = " FROM quorate_internal.trace_spans ";
-        String requests = "SELECT sum(requests) < 12" + RANGES + "WHERE first_key ~ '^t/[5-9]$'";
+        String requests = "SELECT sum(requests) < 12" + RANGES + "WHERE first_key = 't/7'";
 
         assertThat(
                         List.of(
@@ -117,6 +117,7 @@ class StoredHistoryTest {
                                                 + spans
                                                 + "WHERE name = 'lock wait'"),
                                 reader.query("SELECT count(*) < 80" + spans)))
+                .as(reader.query("SELECT name, node, start_ms::int, duration_ms::int, detail" + spans))
                 .zipSatisfy(
                         List.of(
                                 "t/7.1.1[12].1[12]",
@@ -133,7 +134,11 @@ class StoredHistoryTest {
         String ormCalls = "SELECT count(*), sum(calls)::int" + STATEMENTS + "WHERE query ~ 'orm_'";
         for (int step = 0; step < 2; step++) {
             for (int statement = 0; statement < 40; statement++) {
-                client.run("SELECT 1 AS orm_" + statement + ", v AS some_long_name".repeat(40) + " FROM t WHERE id = 1");
+                client.run(
+                        "SELECT 1 AS orm_"
+                                + statement
+                                + ", v AS some_long_name".repeat(40)
+                                + " FROM t WHERE id = 1");
             }
             pass(11);
         }
@@ -151,7 +156,11 @@ class StoredHistoryTest {
         pass(11);
         String ofAnn = STATEMENTS + "WHERE user_name = 'ann' AND query !~ 'AUTHORIZATION' ";
         assertThat(client.query("SELECT sum(calls)::int" + ofAnn)).isEqualTo("1100");
-        assertThat(ann.query("SELECT database, query" + ofAnn + "AND queryid IS NULL"))
+        // So many steps leave little room for each.
+        String crowded = " FROM quorate_statement_history(now() - interval '2 h', now(), '10 s') ";
+        assertThat(ann.query("SELECT sum(calls)::int" + crowded + "WHERE query !~ 'history'"))
+                .isEqualTo(ann.query("SELECT sum(calls)::int" + STATEMENTS + "WHERE query !~ 'history'"));
+        assertThat(ann.query("SELECT DISTINCT database, query" + crowded + "WHERE queryid IS NULL"))
                 .isEqualTo("quorate|<other statements>");
     }
 

@@ -28,7 +28,7 @@ final class RecordsWithoutMajorityTest {
         public void disconnect() {}
 
         @Override
-        public boolean needsCurrentCatalog() {
+        public boolean needsMajority() {
             return false;
         }
     }
