@@ -15,6 +15,10 @@ public final class WaitSpan {
     private final int parent;
     private Wait wait;
     private long startNanos;
+
+    /// The node on which a request waited last; 0 if none has.
+    private int node;
+
     private long endNanos;
 
     /// @param id of an open span
@@ -37,7 +41,9 @@ public final class WaitSpan {
     }
 
     /// Adds the span to its buffer.
-    public void end(int node) {
+    ///
+    /// @param ownNode is the span's node unless a request has waited on one
+    public void end(int ownNode) {
         absorb(buffer.remove(id, this::isForSameRow));
         buffer.moveChildren(id, parent);
         long nanos = endNanos - startNanos;
@@ -45,7 +51,7 @@ public final class WaitSpan {
                 new Span(
                         id,
                         parent,
-                        node,
+                        node == 0 ? ownNode : node,
                         Step.LOCK_WAIT.spanName(),
                         "",
                         startNanos,
@@ -55,6 +61,7 @@ public final class WaitSpan {
 
     private void absorb(List<Span> parts) {
         for (Span span : parts) {
+            node = span.node();
             Wait part = span.lockWait();
             if (part != null && span.startNanos() - startNanos < 0) {
                 // The first part has the holder and the queue of the beginning.

@@ -117,7 +117,6 @@ class StoredHistoryTest {
                                                 + spans
                                                 + "WHERE name = 'lock wait'"),
                                 reader.query("SELECT count(*) < 80" + spans)))
-                .as(reader.query("SELECT name, node, start_ms::int, duration_ms::int, detail" + spans))
                 .zipSatisfy(
                         List.of(
                                 "t/7.1.1[12].1[12]",
@@ -159,7 +158,11 @@ class StoredHistoryTest {
         // So many steps leave little room for each.
         String crowded = " FROM quorate_statement_history(now() - interval '2 h', now(), '10 s') ";
         assertThat(ann.query("SELECT sum(calls)::int" + crowded + "WHERE query !~ 'history'"))
-                .isEqualTo(ann.query("SELECT sum(calls)::int" + STATEMENTS + "WHERE query !~ 'history'"));
+                .isEqualTo(
+                        ann.query(
+                                "SELECT sum(calls)::int"
+                                        + STATEMENTS
+                                        + "WHERE query !~ 'history'"));
         assertThat(ann.query("SELECT DISTINCT database, query" + crowded + "WHERE queryid IS NULL"))
                 .isEqualTo("quorate|<other statements>");
     }
