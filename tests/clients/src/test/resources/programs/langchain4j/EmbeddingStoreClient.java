@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /// Searches LangChain4j's store, and prints each kind of search with the keys that it reads. The
@@ -71,9 +72,23 @@ public final class EmbeddingStoreClient {
         measure("plain", store, n -> near(n), 0, 1, -1);
         measure("threshold", store, n -> near(n).minScore(score(1.0)), 0, 1);
         measure("nothing", store, n -> near(-n).minScore(0.999));
-        measure("filter", store, n -> near(n).filter(metadataKey("user").isNotEqualTo("u1")), 0, -1, 2);
+        measure(
+                "filter",
+                store,
+                n -> near(n).filter(metadataKey("user").isNotEqualTo("u1")),
+                0,
+                -1,
+                2);
         measure("user", store, n -> near(n).filter(metadataKey("user").isEqualTo("u1")), 1, -2, 4);
-        measure("hybrid", store(SearchMode.HYBRID), n -> near(n).query(Integer.toString(n + 2)), 2, 0, 1);
+        int[] sixty = IntStream.range(0, 60).map(i -> i % 2 == 0 ? -i / 2 : (i + 1) / 2).toArray();
+        measure("sixty", store, n -> near(n).maxResults(60), sixty);
+        measure(
+                "hybrid",
+                store(SearchMode.HYBRID),
+                n -> near(n).query(Integer.toString(n + 2)),
+                2,
+                0,
+                1);
     }
 
     /// Runs searches near several passages, which must find those at the given offsets.

@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -61,13 +62,18 @@ final class LangChain4jTest {
                 .map(line -> line.split(" ", -1))
                 .forEach(words -> keys.put(words[1], Long.valueOf(words[2])));
         assertThat(keys)
-                .containsOnlyKeys("plain", "threshold", "nothing", "filter", "user", "hybrid");
+                .containsOnlyKeys(
+                        "plain", "threshold", "nothing", "filter", "user", "sixty", "hybrid");
         long plain = keys.getOrDefault("plain", 0L);
         assertThat(plain).as(output).isBetween(3L, 200L);
-        // The planner expects few rows of an equality on JSON, and so scans a table as small as
-        // this one.
-        keys.remove("user");
-        assertThat(keys.values()).as(output).allMatch(read -> read <= 5 * plain);
+        for (String search : List.of("threshold", "nothing", "filter")) {
+            assertThat(keys.get(search)).as(output).isLessThanOrEqualTo(5 * plain);
+        }
+        // A hybrid search ranks the 60 nearest passages. The keys of "user" are not checked: the
+        // planner expects few rows of an equality on JSON, and scans a table as small as this one.
+        long sixty = keys.getOrDefault("sixty", 0L);
+        assertThat(sixty).as(output).isBetween(60L, 500L);
+        assertThat(keys.get("hybrid")).as(output).isLessThanOrEqualTo(2 * sixty);
     }
 
     /// A busy delegate returns statements to their gateway, so each node needs the postings.
