@@ -1,6 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.common.env.Tasks;
+import io.quorate.common.env.usage.ThreadTimes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -128,6 +129,11 @@ final class NodeThreads implements Tasks {
         for (long left = nanos; left > 0; left = deadline - System.nanoTime()) {
             parkNanos(left);
         }
+    }
+
+    @Override
+    public ThreadTimes threadTimes() {
+        return machine.threadTimes();
     }
 
     @Override

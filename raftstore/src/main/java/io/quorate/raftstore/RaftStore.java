@@ -565,10 +565,11 @@ public final class RaftStore implements Closeable {
     private void roomChanged() {
         boolean isLow = reserve.isLow();
         log.saveSpace(isLow);
+        String disk = "the disk of node " + env.node().value();
         if (isLow) {
-            Events.warning(env, "disk", "the disk is full: the node takes no new data");
+            Events.warning(env, "disk", disk + " is full: the node takes no new data");
         } else {
-            Events.info(env, "disk", "the disk has room again");
+            Events.info(env, "disk", disk + " has room again");
         }
         PlacementLoop placing = placement;
         if (placing != null) {

@@ -3,6 +3,8 @@ package io.quorate.common.env;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.scheduler.CpuMeter;
 import io.quorate.common.env.scheduler.Scheduler;
+import io.quorate.common.env.usage.ThreadTimes;
+import io.quorate.common.env.usage.ThreadTimesMeter;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +30,7 @@ public final class MachineTasks implements Tasks {
     private final Map<String, CpuMeter> loops = new ConcurrentHashMap<>();
     private final int processors = Runtime.getRuntime().availableProcessors();
     private final LongWaits longWaits = new LongWaits();
+    private final ThreadTimesMeter threadTimes = new ThreadTimesMeter();
     private final Turns turns;
     private final @Nullable Scheduler scheduler;
     private final Consumer<Throwable> halt;
@@ -78,6 +81,11 @@ public final class MachineTasks implements Tasks {
 
     private CpuMeter meter(String loop) {
         return loops.computeIfAbsent(loop, _ -> new CpuMeter());
+    }
+
+    @Override
+    public ThreadTimes threadTimes() {
+        return threadTimes.read();
     }
 
     @Override

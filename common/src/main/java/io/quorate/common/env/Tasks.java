@@ -1,6 +1,7 @@
 package io.quorate.common.env;
 
 import io.quorate.common.env.scheduler.Scheduler;
+import io.quorate.common.env.usage.ThreadTimes;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,12 @@ public interface Tasks {
     /// The CPU time so far of each loop and event loop that is measured, by name.
     default Map<String, Long> loopCpuNanos() {
         return Map.of();
+    }
+
+    /// Returns how long the threads of the process have run and waited for a processor. This reads a
+    /// file for each thread, so it is asked only every few seconds.
+    default ThreadTimes threadTimes() {
+        return ThreadTimes.UNKNOWN;
     }
 
     /// Runs one round of a background loop on the calling thread, and returns whether it succeeded. In production a

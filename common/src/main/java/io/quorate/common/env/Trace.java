@@ -10,6 +10,7 @@ import io.quorate.common.trace.Step;
 import io.quorate.common.trace.TraceLevel;
 import io.quorate.common.trace.TraceReport;
 import io.quorate.common.trace.Wait;
+import io.quorate.common.trace.WaitSpan;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -232,6 +233,39 @@ public final class Trace {
     /// The id of the innermost open span; not positive if there is none, or if it is dropped.
     public int spanId() {
         return innermost == null ? 0 : innermost.id();
+    }
+
+    /// Begins the span of a wait that takes several requests, which [#closeWait] ends. Returns null
+    /// if no further span is recorded.
+    public @Nullable WaitSpan openWait(Env env, Wait wait) {
+        SpanBuffer buffer = spans;
+        int id = buffer == null ? 0 : buffer.nextId();
+        if (buffer == null || id <= 0) {
+            return null;
+        }
+        long nowNanos = env.clock().nanos();
+        WaitSpan span = new WaitSpan(buffer, id, spanId(), wait, statementSpanId(), nowNanos);
+        innermost = new OpenSpan(id, innermost, nowNanos);
+        return span;
+    }
+
+    /// Returns the id of the open span just below the root, or else of the root.
+    private int statementSpanId() {
+        int id = 0;
+        for (OpenSpan open = innermost; open != null; open = open.parent()) {
+            if (id == 0 || open.parent() != null) {
+                id = open.id();
+            }
+        }
+        return id;
+    }
+
+    /// Ends the innermost span, which [#openWait] began.
+    public void closeWait(Env env, WaitSpan span) {
+        if (innermost != null) {
+            innermost = innermost.parent();
+        }
+        span.end(env.node().value());
     }
 
     public void closeSpan(Env env, String name, Object detail) {

@@ -3,8 +3,11 @@ package io.quorate.common.trace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /// The spans of one trace on one node, up to a limit. A span gets its id when it begins, so a full buffer still takes the parents
 /// of the spans that it has. For any thread.
@@ -20,6 +23,7 @@ public final class SpanBuffer {
     private final List<Span> spans = new ArrayList<>();
     private int lastId;
     private int dropped;
+    private int removed;
     private int spansMax = SPANS_MAX;
     private long bytes;
 
@@ -47,18 +51,55 @@ public final class SpanBuffer {
     }
 
     public synchronized boolean isFull() {
-        return lastId >= spansMax;
+        return lastId - removed >= spansMax;
     }
 
     public synchronized void add(Span span) {
         if (span.id() != DROPPED) {
             spans.add(span);
-            Wait wait = span.lockWait();
-            bytes +=
-                    SPAN_BYTES
-                            + 2L * span.detail().length()
-                            + (wait == null ? 0 : SPAN_BYTES + wait.key().length());
+            bytes += bytesOf(span);
         }
+    }
+
+    private static long bytesOf(Span span) {
+        Wait wait = span.lockWait();
+        return SPAN_BYTES
+                + 2L * span.detail().length()
+                + (wait == null ? 0 : SPAN_BYTES + wait.key().length());
+    }
+
+    /// Removes and returns some spans that have ended. They no longer count towards the limit.
+    ///
+    /// @param isRemoved is asked about the spans after `afterId`, in the order of their ids
+    synchronized List<Span> remove(int afterId, Predicate<Span> isRemoved) {
+        List<Span> taken = new ArrayList<>();
+        Set<Integer> ids = new HashSet<>();
+        for (Span span : spans()) {
+            if (span.id() > afterId && isRemoved.test(span)) {
+                taken.add(span);
+                ids.add(span.id());
+                bytes -= bytesOf(span);
+            }
+        }
+        spans.removeIf(span -> ids.contains(span.id()));
+        removed += taken.size();
+        return taken;
+    }
+
+    /// Gives the ended children of a span another parent.
+    synchronized void moveChildren(int from, int to) {
+        spans.replaceAll(span ->
+                span.parent() != from
+                        ? span
+                        : new Span(
+                                span.id(),
+                                to,
+                                span.node(),
+                                span.name(),
+                                span.detail(),
+                                span.startNanos(),
+                                span.nanos(),
+                                span.lockWait()));
     }
 
     /// Adds the spans of another node under that of the call. Their clock is unrelated, so they are centred in the call's time.

@@ -18,6 +18,8 @@ public enum ClusterFeature {
     COMPUTED_DATA(6, "a record of the built-ins that computed a table's data"),
     INDEX_RECORDS(6, "an index that records what it holds for each row"),
     HISTORY_ERASURE(6, "erasing history"),
+    SHARED_HISTORY_TEXTS(6, "a history file that stores a statement's text once"),
+    CATALOG_VERSIONS(6, "a request for the version of a node's catalog"),
     REPLICA_SETS(6, "a report of the voters of the groups that a node leads"),
     ROW_MOVES(6, "a deletion that says where its row has moved"),
     TIMED_READ_LOCKS(6, "a lock of a reader for which schema changes wait"),

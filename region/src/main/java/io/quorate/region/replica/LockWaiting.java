@@ -11,6 +11,7 @@ import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionRequest.PessimisticLock;
 import io.quorate.region.api.RegionRequest.Prewrite;
 import io.quorate.region.api.RowLock;
@@ -106,6 +107,19 @@ final class LockWaiting {
                 lock ->
                         new RegionReply.Prewritten(
                                 new KeyError.Locked(lock), Timestamp.ZERO, null));
+    }
+
+    /// Returns whether a request waits here for the locks in its way.
+    static boolean mayWait(RegionRequest request) {
+        return (request instanceof PessimisticLock lock && lock.waitMillis() > 0)
+                || (request instanceof Prewrite prewrite && prewrite.waitMillis() > 0);
+    }
+
+    /// Returns whether a reply says that a lock is still in the way.
+    static boolean isBlocked(RegionReply reply) {
+        return reply instanceof RegionReply.Answer answer
+                && (answer.error() instanceof KeyError.Locked
+                        || answer.error() instanceof KeyError.WaitTimeout);
     }
 
     /// A request for the newest version does not lock a key without one.

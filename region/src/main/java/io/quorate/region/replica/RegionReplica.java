@@ -314,11 +314,18 @@ public final class RegionReplica {
         if (open == null) {
             return new RegionError.ServerBusy("the region is being opened or closed");
         }
-        if (isLeading()) {
+        boolean isCounted = isLeading();
+        boolean mayWait = LockWaiting.mayWait(call.request());
+        if (isCounted && !mayWait) {
             count(call.request());
         }
         try {
-            return answer(open, call, timeoutNanos);
+            RegionReply reply = answer(open, call, timeoutNanos);
+            // A waiter repeats its request until it gets the lock, and only the last one is load.
+            if (isCounted && mayWait && !LockWaiting.isBlocked(reply)) {
+                count(call.request());
+            }
+            return reply;
         } catch (QuorateException error) {
             if (error.code() != ErrorCode.QUERY_CANCELED) {
                 throw error;

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsoleApi implements Function<Request, Response> {
     static final String STARTING = "the node is starting or waits for a majority of its cluster";
 
+    private static final String LOG_IN = "log in first";
     private static final String BEARER = "Bearer ";
     private static final int SEARCH_CHARS_MAX = 200;
     private static final int EVENTS_MAX = 500;
@@ -55,9 +56,7 @@ public final class ConsoleApi implements Function<Request, Response> {
                 }
                 default -> {
                     Login login = loginOf(running.sql(), request);
-                    yield login == null
-                            ? unauthorized("log in first")
-                            : page(running, login, request);
+                    yield login == null ? unauthorized(LOG_IN) : page(running, login, request);
                 }
             };
         } catch (QuorateException error) {
@@ -119,7 +118,7 @@ public final class ConsoleApi implements Function<Request, Response> {
                         Queries.STATEMENTS_BY.get(request.query().getOrDefault("order", "total"));
                 yield query == null
                         ? Response.text(400, "order is total, calls, mean, max, rows or errors")
-                        : rows(node, login, request, sql -> sql.query(query, search));
+                        : records(node, login, request, sql -> sql.query(query, search));
             }
             case "GET /api/transactions" ->
                     rows(
@@ -140,7 +139,9 @@ public final class ConsoleApi implements Function<Request, Response> {
                             HistoryPages.CHART_STEPS,
                             pages ->
                                     pages.charts(
-                                            isMonitor ? node.sql().clusterEvents() : List.of()));
+                                            node.sql().isMonitor(login.user())
+                                                    ? node.sql().clusterEvents()
+                                                    : List.of()));
             case "GET /api/slow-statements" ->
                     history(
                             node,
@@ -170,13 +171,17 @@ public final class ConsoleApi implements Function<Request, Response> {
         Period period = Period.of(request.query(), Instant.now().getEpochSecond(), steps);
         return period == null
                 ? Response.text(400, Period.USAGE)
-                : rows(node, login, request, sql -> read.apply(new HistoryPages(sql, period)));
+                : records(
+                        node,
+                        login,
+                        request,
+                        sql -> read.apply(new HistoryPages(node.sql(), sql, period)));
     }
 
     private static Response traces(NodeMonitor node, Login login, Request request, String query) {
         String id = request.query().getOrDefault("trace", "");
         return id.matches("[0-9a-f]{0,32}")
-                ? rows(node, login, request, sql -> sql.query(query, id))
+                ? records(node, login, request, sql -> sql.query(query, id))
                 : Response.text(400, "a trace's id has 32 hexadecimal digits");
     }
 
@@ -197,6 +202,18 @@ public final class ConsoleApi implements Function<Request, Response> {
             NodeMonitor node, Login login, Request request, Function<ConsoleSession, Object> read) {
         try (ConsoleSession session = new ConsoleSession(node.sql(), login, request.remote())) {
             return Json.ok(read.apply(session));
+        }
+    }
+
+    /// As [#rows], for a page that reads only what the nodes have recorded.
+    private static Response records(
+            NodeMonitor node, Login login, Request request, Function<ConsoleSession, Object> read) {
+        try (ConsoleSession session =
+                ConsoleSession.forRecords(node.sql(), login, request.remote())) {
+            // The node may have caught up since the login was checked.
+            return holds(node.sql(), login, request)
+                    ? Json.ok(read.apply(session))
+                    : unauthorized(LOG_IN);
         }
     }
 
@@ -240,8 +257,12 @@ public final class ConsoleApi implements Function<Request, Response> {
     /// the password has changed or expired, the user is dropped, or the host rules ask for another.
     private @Nullable Login loginOf(QuorateSql engine, Request request) {
         Login login = Objects.requireNonNullElse(logins.find(tokenOf(request)), OPEN);
+        return holds(engine, login, request) ? login : null;
+    }
+
+    private static boolean holds(QuorateSql engine, Login login, Request request) {
         LoginAttempt attempt = new LoginAttempt(login.user(), login.database(), request.origin());
-        return engine.loginPath().accepts(attempt, login.proof()) ? login : null;
+        return engine.loginPath().accepts(attempt, login.proof());
     }
 
     private static String tokenOf(Request request) {

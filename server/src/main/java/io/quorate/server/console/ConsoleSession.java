@@ -1,6 +1,7 @@
 package io.quorate.server.console;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.trace.Step;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A SQL session for one request, with the privileges of the logged-in user. Its statements are left out of the
@@ -21,11 +23,20 @@ final class ConsoleSession implements AutoCloseable {
                     "application_name", "quorate console",
                     "search_path", "pg_catalog, public",
                     "statement_timeout", "10s",
+                    "default_transaction_isolation", "read committed",
                     "default_transaction_read_only", "on");
 
-    private final Session session;
+    /// The columns of the history that hold values of rows. The detail of a lock wait's span does too.
+    private static final List<String> KEY_COLUMNS = List.of("key", "first_key", "last_key");
 
-    private record Browser(InetSocketAddress address) implements InternalClient {
+    private static final String KEYS_HIDDEN =
+            "keys are hidden until a majority confirms the privileges that this node knows";
+
+    private final Session session;
+    private boolean hidesKeys;
+
+    private record Browser(InetSocketAddress address, boolean needsMajority)
+            implements InternalClient {
         @Override
         public boolean isMonitored() {
             return false;
@@ -37,9 +48,21 @@ final class ConsoleSession implements AutoCloseable {
     }
 
     ConsoleSession(QuorateSql engine, Logins.Login login, InetSocketAddress remote) {
-        session =
-                engine.openForMonitoring(
-                        login.user(), login.database(), SETTINGS, new Browser(remote));
+        this(engine, login, new Browser(remote, true));
+    }
+
+    private ConsoleSession(QuorateSql engine, Logins.Login login, Browser browser) {
+        session = engine.openForMonitoring(login.user(), login.database(), SETTINGS, browser);
+    }
+
+    /// Opens a session that reads only the nodes' history, statistics and traces, and so needs no
+    /// majority. Without one the privileges may be outdated, so it shows no values of rows.
+    static ConsoleSession forRecords(
+            QuorateSql engine, Logins.Login login, InetSocketAddress remote) {
+        boolean isConfirmed = engine.checkCatalog();
+        ConsoleSession opened = new ConsoleSession(engine, login, new Browser(remote, false));
+        opened.hidesKeys = !isConfirmed;
+        return opened;
     }
 
     int processId() {
@@ -65,15 +88,27 @@ final class ConsoleSession implements AutoCloseable {
                 portal.execute(0, values -> rows.add(named(columns, values)));
             }
             session.sync();
+            if (hidesKeys) {
+                rows.forEach(ConsoleSession::hideKeys);
+            }
             return rows;
         });
     }
 
+    private static void hideKeys(Map<String, @Nullable Object> row) {
+        KEY_COLUMNS.forEach(column -> row.replace(column, null));
+        if (Step.LOCK_WAIT.spanName().equals(row.get("name"))) {
+            row.replace("detail", KEYS_HIDDEN);
+        }
+    }
+
     /// The distinct warnings of the queries so far, such as that a node did not answer.
     List<String> takeWarnings() {
-        return session.takeNotices().stream()
-                .filter(notice -> notice.severity().equals("WARNING"))
-                .map(Session.Notice::message)
+        Stream<String> warnings =
+                session.takeNotices().stream()
+                        .filter(notice -> notice.severity().equals("WARNING"))
+                        .map(Session.Notice::message);
+        return Stream.concat(warnings, Stream.ofNullable(hidesKeys ? KEYS_HIDDEN : null))
                 .distinct()
                 .toList();
     }

@@ -1,10 +1,13 @@
 package io.quorate.server.console;
 
 import io.quorate.common.metrics.Event;
+import io.quorate.sql.QuorateSql;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The data of the pages that look back over a period. The SQL functions and views hide what the role may not see.
 final class HistoryPages {
@@ -94,13 +97,15 @@ final class HistoryPages {
             ORDER BY 8 DESC, 1 LIMIT 60
             """;
 
+    private final QuorateSql engine;
     private final ConsoleSession sql;
     private final Period period;
     private final String since;
     private final String until;
     private final String step;
 
-    HistoryPages(ConsoleSession sql, Period period) {
+    HistoryPages(QuorateSql engine, ConsoleSession sql, Period period) {
+        this.engine = engine;
         this.sql = sql;
         this.period = period;
         since = Instant.ofEpochSecond(period.since()).toString();
@@ -110,20 +115,28 @@ final class HistoryPages {
 
     /// @param events all that the role may see
     Map<String, Object> charts(List<Event> events) {
+        List<Map<String, @Nullable Object>> metrics = sql.query(METRICS, since, until, step);
+        CpuWaits waits = cpuWaits();
+        for (Map<String, @Nullable Object> row : metrics) {
+            row.put(
+                    "cpu_wait_ms",
+                    waits.millisPerSecond((int) number(row, "node"), number(row, "time")));
+        }
         return page(
                 Map.of(
-                        "metrics", sql.query(METRICS, since, until, step),
+                        "metrics", metrics,
                         "statements", sql.query(STATEMENTS, since, until),
                         "events", events.stream().filter(this::isInPeriod).toList()));
     }
 
     Map<String, Object> slowStatements() {
+        CpuWaits waits = cpuWaits();
         return page(
                 Map.of(
                         "slowest",
-                        sql.query(SLOWEST_RUNS, since, until, step),
+                        withCpuWaits(sql.query(SLOWEST_RUNS, since, until, step), waits),
                         "latest",
-                        sql.query(LATEST_RUNS, since, until),
+                        withCpuWaits(sql.query(LATEST_RUNS, since, until), waits),
                         "errors",
                         sql.query(ERRORS, since, until)));
     }
@@ -134,6 +147,32 @@ final class HistoryPages {
                         "tables", sql.query(TABLES, since, until),
                         "keys", sql.query(KEYS, since, until),
                         "ranges", sql.query(KEY_RANGES, since, until, step)));
+    }
+
+    private CpuWaits cpuWaits() {
+        return new CpuWaits(
+                engine.cpuHistory(
+                        1_000 * Math.max(0, period.since()),
+                        1_000 * period.until(),
+                        1_000 * period.step()),
+                period.step());
+    }
+
+    private static List<Map<String, @Nullable Object>> withCpuWaits(
+            List<Map<String, @Nullable Object>> runs, CpuWaits waits) {
+        for (Map<String, @Nullable Object> run : runs) {
+            run.put(
+                    "cpu_wait_percent",
+                    waits.starvedPercent(
+                            (int) number(run, "node"),
+                            number(run, "time"),
+                            number(run, "duration_ms")));
+        }
+        return runs;
+    }
+
+    private static double number(Map<String, @Nullable Object> row, String column) {
+        return ((Number) Objects.requireNonNull(row.get(column), column)).doubleValue();
     }
 
     private boolean isInPeriod(Event event) {

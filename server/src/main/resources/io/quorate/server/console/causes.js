@@ -72,25 +72,34 @@ function restarts(run) {
   return run.restarts > 1 && {name: 'Restarts', tone: 'tone-red', evidence: `Restarted ${run.restarts} times: ${run.restart_reason}.`};
 }
 
+// Every part that computes stretches while the gateway has no processor, so the largest says nothing then.
+function cpuWait(run) {
+  return run.cpu_wait_percent != null && {
+    name: 'CPU wait', tone: 'tone-amber',
+    evidence: `Node ${run.node} spent ${run.cpu_wait_percent} % of its working time waiting for a processor.`,
+  };
+}
+
 function reads(run, time) {
-  return fullScan(run) || restarts(run)
+  return fullScan(run) || restarts(run) || cpuWait(run)
     || {name: 'Reads', evidence: `Took ${time} to read ${plural(run.keys_read, 'key')}, with ${plural(run.round_trips, 'round trip')}.`};
 }
 
 function execution(run, time) {
-  return fullScan(run) || restarts(run) || {name: 'Execution', evidence: `Spent ${time} outside planning, locks, reads and the commit.`};
+  return fullScan(run) || restarts(run) || cpuWait(run)
+    || {name: 'Execution', evidence: `Spent ${time} outside planning, locks, reads and the commit.`};
 }
 
-function planning(_, time) {
-  return {name: 'Planning', evidence: `Took ${time} to plan.`};
+function planning(run, time) {
+  return cpuWait(run) || {name: 'Planning', evidence: `Took ${time} to plan.`};
 }
 
-function timestamps(_, time) {
-  return {name: 'Timestamps', evidence: `Waited ${time} for the timestamp oracle.`};
+function timestamps(run, time) {
+  return cpuWait(run) || {name: 'Timestamps', evidence: `Waited ${time} for the timestamp oracle.`};
 }
 
 function commit(run, time) {
-  return restarts(run) || {name: 'Commit', evidence: `Took ${time} to commit, not counting disks and replication.`};
+  return restarts(run) || cpuWait(run) || {name: 'Commit', evidence: `Took ${time} to commit, not counting disks and replication.`};
 }
 
 function replication(_, time) {

@@ -2,7 +2,7 @@ import {readsTooMuch} from './causes.js';
 import {chart} from './chart.js';
 import {h} from './dom.js';
 import {
-  badge, bytes, card, count, dateTime, decimal, empty, expander, fact, legend, meter, millis, nodeColor, table,
+  badge, bytes, card, count, dateTime, decimal, empty, expander, fact, legend, meter, millis, nodeColor, nodeName, table,
 } from './parts.js';
 import {periodPage, zoom} from './period.js';
 
@@ -19,6 +19,7 @@ const CHARTS = [
   {key: 'conflicts', title: 'Write conflicts', note: 'per second', format: decimal},
   {key: 'round_trip_ms', title: 'Network', note: 'round trip to a majority', format: millis},
   {key: 'cpu_percent', title: 'CPU', note: 'of the process, in percent', format: count, topMin: 100},
+  {key: 'cpu_wait_ms', title: 'Waiting for a processor', note: 'time per second, of all threads', format: millis, topMin: 100},
   {key: 'connections', title: 'Connections', format: decimal},
   {key: 'memory_bytes', title: 'Memory', note: 'of queries and transactions', format: bytes},
   {key: 'disk_free_bytes', title: 'Free disk', format: bytes},
@@ -65,7 +66,9 @@ function statementsTable(rows) {
 
 function render({period, metrics, statements, events}) {
   const marks = events.filter(event => event.isWarning || event.kind in MARKS)
-    .map(event => ({...MARKS[event.kind] ?? WARNING, time: event.wallMillis / 1000, title: event.message}));
+    .map(event => ({
+      ...MARKS[event.kind] ?? WARNING, ...event, time: event.wallMillis / 1000, title: `${event.message} (recorded by node ${event.node})`,
+    }));
   return [
     metrics.length > 0 && charts(period, metrics, marks),
     card('Statements of this period', 'Those that took the most time, with planning. Select one for its plan.',
@@ -73,7 +76,8 @@ function render({period, metrics, statements, events}) {
     marks.length > 0 && card('Marked events', marks.length > EVENTS_MAX && `The latest ${EVENTS_MAX} of ${marks.length}`, table([
       {title: 'Time', cell: mark => dateTime(mark.time)},
       {title: 'Kind', cell: mark => badge(mark.tone, mark.label)},
-      {title: 'Event', kind: 'wrap', cell: mark => mark.title},
+      {title: 'Event', kind: 'wrap', cell: mark => mark.message},
+      {title: 'Recorded by', cell: mark => nodeName(mark.node)},
     ], marks.slice(0, EVENTS_MAX))),
   ];
 }

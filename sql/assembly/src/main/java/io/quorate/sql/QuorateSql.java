@@ -45,6 +45,7 @@ import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.feed.output.ChangeFeed;
 import io.quorate.sql.feed.slot.SlotKeeper;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.history.HistoryFunctions;
 import io.quorate.sql.history.HistoryRecorder;
 import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.NodeHistory;
@@ -106,6 +107,7 @@ public final class QuorateSql
     private final Logins logins;
     private final LoginPolicy loginPolicy;
     private final LoginPath loginPath;
+    private final CatalogCheck catalogCheck;
     private final SessionFactory sessions;
     private final BackgroundSessions background;
     private final Backups backups;
@@ -222,6 +224,7 @@ public final class QuorateSql
         logins = new Logins(env, schemas);
         loginPolicy = new LoginPolicy(schemas, logins);
         loginPath = new LoginPath(env, loginPolicy::proofFor, loginPolicy::throttles);
+        catalogCheck = new CatalogCheck(env, schemas, meta::nodes);
         delegates = new Delegates(services, registry::freeProcessId);
         sessions =
                 new SessionFactory(
@@ -367,6 +370,20 @@ public final class QuorateSql
     public boolean isMonitor(String user) {
         return Principal.of(schemas.catalog().schema(Catalog.SHARED), logins.loginRole(user).oid())
                 .hasPrivilegesOf(RoleDirectory.MONITOR);
+    }
+
+    /// Checks this node's catalog before a user reads the nodes' history, statistics or traces.
+    /// Returns true if the cluster has confirmed the catalog, and false if it is only the newest
+    /// among the nodes that answer. Throws CANNOT_CONNECT_NOW if it is neither and cannot be renewed.
+    public boolean checkCatalog() {
+        return catalogCheck.check();
+    }
+
+    /// Returns how long the threads of the nodes that answer ran and waited for a processor, in each
+    /// step of a period. For Quorate's own modules, as [#loginLog].
+    public List<NodeHistory.CpuStep> cpuHistory(
+            long sinceMillis, long untilMillis, long stepMillis) {
+        return HistoryFunctions.cpuSteps(env, meta.nodes(), sinceMillis, untilMillis, stepMillis);
     }
 
     /// For Quorate's own modules. Its type is internal, so any release may change it.

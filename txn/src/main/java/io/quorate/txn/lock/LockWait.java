@@ -54,6 +54,7 @@ public final class LockWait implements AutoCloseable {
     private final long timeoutMillis;
     private final boolean holdsLocks;
     private final boolean yields;
+    private @Nullable ObservedWait observed;
     private long startedNanos;
     private boolean started;
     private @Nullable LockInfo holder;
@@ -143,18 +144,18 @@ public final class LockWait implements AutoCloseable {
     /// How many milliseconds to wait for `lock` now. Throws DEADLOCK_DETECTED if this transaction has to
     /// give way, LOCK_NOT_AVAILABLE if its time is up, and QUERY_CANCELED.
     public long nextSliceMillis(LockInfo lock) {
-        return nextSliceMillis(lock.holders(), true);
+        return nextSliceMillis(lock.key(), lock.holders(), true);
     }
 
     /// Returns the next slice as [#nextSliceMillis] does, but does not tell the detector. A waiter
     /// that is about to release locks must not close a cycle through them.
     long unreportedSliceMillis(LockInfo lock) {
-        return nextSliceMillis(lock.holders(), false);
+        return nextSliceMillis(lock.key(), lock.holders(), false);
     }
 
     /// Sleeps before the nodes are asked again for their KEY SHARE locks, which have no queue. Throws as [#nextSliceMillis].
     void pauseFor(ByteSlice key, List<Timestamp> sharers) {
-        long millis = Math.min(nextSliceMillis(sharers, true), POLL_MILLIS_MAX);
+        long millis = Math.min(nextSliceMillis(key, sharers, true), POLL_MILLIS_MAX);
         Trace trace = Trace.current();
         long mark = trace.begin(env);
         Cancellation.sleep(env, millis * NANOS_PER_MILLI);
@@ -162,7 +163,30 @@ public final class LockWait implements AutoCloseable {
                 env, mark, Wait.forRow(key, sharers.isEmpty() ? 0 : sharers.getFirst().value(), 0));
     }
 
-    private long nextSliceMillis(List<Timestamp> holders, boolean mayReport) {
+    private void observe(ByteSlice key, List<Timestamp> holders) {
+        ObservedWait earlier = observed;
+        if (earlier != null && earlier.isFor(key)) {
+            earlier.goOn();
+            return;
+        }
+        endObservation();
+        observed =
+                new ObservedWait(
+                        env,
+                        key,
+                        holders.isEmpty() ? 0 : holders.getFirst().value(),
+                        started && earlier == null ? startedNanos : env.clock().nanos());
+    }
+
+    private void endObservation() {
+        if (observed != null) {
+            observed.end();
+            observed = null;
+        }
+    }
+
+    private long nextSliceMillis(ByteSlice key, List<Timestamp> holders, boolean mayReport) {
+        observe(key, holders);
         if (Cancellation.isWanted()) {
             throw Cancellation.error();
         }
@@ -232,6 +256,7 @@ public final class LockWait implements AutoCloseable {
 
     @Override
     public void close() {
+        endObservation();
         if (registered) {
             registered = false;
             detector.waitsNoMore(waiter);

@@ -3,6 +3,7 @@ package io.quorate.server.internal.fault;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.env.scheduler.Scheduler;
+import io.quorate.common.env.usage.ThreadTimes;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,11 @@ record ThrottledTasks(Env env, FaultInjector faults) implements Tasks {
     @Override
     public @Nullable Scheduler scheduler() {
         return env.tasks().scheduler();
+    }
+
+    @Override
+    public ThreadTimes threadTimes() {
+        return env.tasks().threadTimes();
     }
 
     @Override

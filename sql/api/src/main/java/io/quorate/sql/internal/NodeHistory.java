@@ -8,6 +8,14 @@ public interface NodeHistory {
     /// For how long single seconds are kept, in memory.
     int SECONDS_MAX = 300;
 
+    /// The times of a node's threads in one step, added up.
+    ///
+    /// @param startMillis since 1970
+    /// @param coveredMillis for how much of the step the node ran
+    /// @param waitMicros ready to run, but without a processor
+    record CpuStep(
+            long startMillis, int node, long coveredMillis, long runMicros, long waitMicros) {}
+
     /// When the newest second ended, in seconds since 1970, counted from the wall clock at the start.
     long newestSecond();
 

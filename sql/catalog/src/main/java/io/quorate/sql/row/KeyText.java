@@ -71,6 +71,15 @@ public final class KeyText {
     }
 
     public String of(ByteSlice key) {
+        return textOf(key, true);
+    }
+
+    /// As [#of], but a position just after a key, where a scan goes on, reads as that key.
+    public String ofNearest(ByteSlice key) {
+        return textOf(key, false);
+    }
+
+    private String textOf(ByteSlice key, boolean isExact) {
         Owner owner = ownerOf(key);
         if (owner == null) {
             return hex(key);
@@ -92,16 +101,22 @@ public final class KeyText {
             text.append("/#").append(bucket);
             rest = Buckets.columnsOf(index, key);
         }
-        for (int i = 0; i < columns.size() && !rest.isEmpty(); i++) {
+        int shown = 0;
+        for (; shown < columns.size() && !rest.isEmpty(); shown++) {
             ByteReader in = new ByteReader(rest);
-            String value = valueOf(columns.get(i).type(), index.orders().get(i), rest, in);
+            String value = valueOf(columns.get(shown).type(), index.orders().get(shown), rest, in);
             if (value == null) {
                 break;
             }
             text.append('/').append(value);
             rest = rest.slice(rest.length() - in.remaining());
         }
-        return rest.isEmpty() ? text.toString() : text + "/" + hex(rest);
+        boolean isWholeRow =
+                index.primary() && shown == columns.size() && !owner.table().hasHiddenRowId();
+        boolean isPadding = rest.equals(ByteSlice.wrap(new byte[rest.length()]));
+        return rest.isEmpty() || (!isExact && (isWholeRow || isPadding))
+                ? text.toString()
+                : text + "/" + hex(rest);
     }
 
     /// One ascending key part. Of equal values that print differently it gives any.

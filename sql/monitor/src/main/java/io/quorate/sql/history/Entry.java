@@ -3,6 +3,7 @@ package io.quorate.sql.history;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 
 /// What one subject, such as a statement or a key, did in some time. Entries with equal keys add up.
@@ -10,9 +11,11 @@ import java.util.List;
 /// @param owner the role that may read it without `pg_read_all_stats`, or [#ANY_ROLE]
 /// @param detail describes the subject. A sum has the detail and owner of the entry with the higher peak, or else of the later one
 /// @param peak the longest single duration in microseconds; 0 in a series without one
-/// @param sums the first is the weight: where room is short, the lightest entries are dropped
+/// @param sums the first is the weight: where room is short, the lightest entries give way
 record Entry(ByteSlice key, long owner, ByteSlice detail, long peak, List<Long> sums) {
     static final long ANY_ROLE = 0;
+    static final Comparator<Entry> HEAVIEST_FIRST =
+            Comparator.comparingLong(Entry::weight).reversed().thenComparing(Entry::key);
 
     /// An entry that has no owner or detail yet.
     static Entry of(ByteSlice key, long peak, Long... sums) {
@@ -36,6 +39,10 @@ record Entry(ByteSlice key, long owner, ByteSlice detail, long peak, List<Long> 
 
     Entry withSums(List<Long> others) {
         return new Entry(key, owner, detail, peak, others);
+    }
+
+    Entry withDetail(ByteSlice other) {
+        return new Entry(key, owner, other, peak, sums);
     }
 
     /// A copy that does not keep alive the message or file that its bytes came from.

@@ -64,11 +64,7 @@ record Erasure(List<Name> names, List<Long> oids, List<ByteSlice> prefixes) {
     }
 
     Step applyTo(Step step) {
-        return new Step(
-                step.series(),
-                step.startMillis(),
-                step.millis(),
-                applyTo(step.series(), step.entries()));
+        return step.withEntries(applyTo(step.series(), step.entries()));
     }
 
     /// Returns the entries that remain.

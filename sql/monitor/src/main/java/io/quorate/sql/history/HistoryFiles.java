@@ -3,8 +3,8 @@ package io.quorate.sql.history;
 import io.quorate.common.env.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -18,18 +18,25 @@ final class HistoryFiles {
     /// More than an hour of full steps. Only a clock that keeps going back reaches it.
     static final long FILE_BYTES_MAX = 32 << 20;
 
+    /// A gap between the files counts as age only after the node has written this many later ones.
+    private static final int SETTLED_HOURS = 24;
+
     private static final String DIRECTORY = "history";
     private static final String REWRITTEN = DIRECTORY + "/rewritten";
 
     private final Disk disk;
+    private final BooleanSupplier sharesTexts;
 
     /// The hour whose file is known to be intact up to `end`; -1 if there is none.
     private long appendedHour = -1;
 
     private long end;
+    private StatementTexts appendedTexts = new StatementTexts();
 
-    HistoryFiles(Disk disk) {
+    /// @param sharesTexts whether a step may refer to the text of a statement in an earlier one
+    HistoryFiles(Disk disk, BooleanSupplier sharesTexts) {
         this.disk = disk;
+        this.sharesTexts = sharesTexts;
     }
 
     /// The length of the steps in a file that is so many hours old.
@@ -50,10 +57,12 @@ final class HistoryFiles {
         try (StepFile file = open(pathOf(hour))) {
             if (isFirst) {
                 end = file.truncateTornTail();
+                appendedTexts = new StatementTexts();
+                file.read(Series.STATEMENTS, _ -> true, appendedTexts::note);
                 age(hour);
             }
             if (end < FILE_BYTES_MAX) {
-                end = file.write(steps, end);
+                end = file.write(pack(steps, appendedTexts), end);
             }
         }
         appendedHour = hour;
@@ -93,19 +102,47 @@ final class HistoryFiles {
         }
     }
 
-    /// After a clock has been set back, files lie on both sides of the present. Each still gets an age of its own, which bounds their size.
+    private List<Step> pack(List<Step> steps, StatementTexts texts) {
+        boolean shares = sharesTexts.getAsBoolean();
+        return steps.stream()
+                .map(step -> step.series() == Series.STATEMENTS ? texts.pack(step, shares) : step)
+                .toList();
+    }
+
+    /// Coarsens and deletes the files by their ages. The clock may have jumped, so a file's age is
+    /// at first only the number of newer files. Those before and after the present are counted
+    /// apart, which keeps their ages through a jump in either direction.
     private void age(long nowHour) throws IOException {
-        List<Long> hours = new ArrayList<>(hours());
-        hours.sort(Comparator.comparingLong(hour -> Math.abs(nowHour - hour)));
-        for (int rank = hours.size() - 1; rank > 0; rank--) {
-            long hour = hours.get(rank);
-            long age = Math.max(rank, nowHour - hour);
-            if (age > KEPT_HOURS) {
-                disk.delete(pathOf(hour));
-            } else {
-                coarsen(hour, stepMillisAt(age));
+        List<Long> newestFirst = hours().reversed();
+        List<Long> past = newestFirst.stream().filter(hour -> hour < nowHour).toList();
+        List<Long> future = newestFirst.stream().filter(hour -> hour > nowHour).toList();
+        for (List<Long> side : List.of(past, future)) {
+            for (int rank = side.size(); rank > 0; rank--) {
+                long hour = side.get(rank - 1);
+                long age = Math.max(rank, settledAge(hour, nowHour, past));
+                if (age > KEPT_HOURS) {
+                    disk.delete(pathOf(hour));
+                } else {
+                    coarsen(hour, stepMillisAt(age));
+                }
             }
         }
+    }
+
+    /// Returns the age of a file by the clock of a day ago, which has since proved steady; 0 if
+    /// that clock says nothing about it. A file that is further ahead of the present than history
+    /// lasts was written under a wrong one, and has expired.
+    ///
+    /// @param past the hours of the files before the present, newest first
+    private static long settledAge(long hour, long nowHour, List<Long> past) {
+        if (past.size() < SETTLED_HOURS) {
+            return 0;
+        }
+        if (hour - nowHour > KEPT_HOURS) {
+            return Long.MAX_VALUE;
+        }
+        long behind = past.get(SETTLED_HOURS - 1) - hour;
+        return behind < 0 ? 0 : SETTLED_HOURS + behind;
     }
 
     /// A crash leaves the old file or the new one, which have the same sums.
@@ -120,14 +157,14 @@ final class HistoryFiles {
                 HistoryQuery all =
                         new HistoryQuery(
                                 series, start, start + HOUR_MILLIS, stepMillis, Entry.ANY_ROLE);
-                Rollup rollup = new Rollup(all, series.stepBytesMax());
+                Rollup rollup = new Rollup(all, series.heldBytesMax());
                 file.read(all, rollup::add);
                 steps.addAll(rollup.steps());
             }
         }
         disk.delete(REWRITTEN);
         try (StepFile rewritten = open(REWRITTEN)) {
-            rewritten.write(steps, 0);
+            rewritten.write(pack(steps, new StatementTexts()), 0);
             rewritten.file().sync();
         }
         disk.rename(REWRITTEN, pathOf(hour));

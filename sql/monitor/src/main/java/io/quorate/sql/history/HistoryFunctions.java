@@ -11,6 +11,7 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.internal.NodeHistory.CpuStep;
 import io.quorate.sql.type.HistoryColumns;
 import io.quorate.sql.type.RowTypes.Field;
 import io.quorate.sql.type.TypedDatum;
@@ -58,7 +59,10 @@ public record HistoryFunctions(
     public Iterator<List<TypedDatum>> call(String function, @Nullable Object[] arguments) {
         HistoryQuery query =
                 queryOf(Check.present(SERIES.get(function), "it is a history function"), arguments);
-        List<Step> steps = query.sinceMillis() < query.untilMillis() ? gather(query) : List.of();
+        List<Step> steps =
+                query.sinceMillis() < query.untilMillis()
+                        ? gather(env, nodes, query, warnings)
+                        : List.of();
         return switch (query.series()) {
             case METRICS -> rows(steps, HistoryColumns.METRICS, MetricSeries::fill);
             case STATEMENTS -> rows(steps, HistoryColumns.STATEMENTS, StatementSeries::fill);
@@ -83,6 +87,16 @@ public record HistoryFunctions(
                         map::fill);
             }
         };
+    }
+
+    /// Returns how long the threads ran and waited in each step of a period, for the nodes that
+    /// answer. Every role may see that.
+    public static List<CpuStep> cpuSteps(
+            Env env, List<NodeId> nodes, long sinceMillis, long untilMillis, long stepMillis) {
+        HistoryQuery query =
+                new HistoryQuery(
+                        Series.METRICS, sinceMillis, untilMillis, stepMillis, Entry.ANY_ROLE);
+        return gather(env, nodes, query, _ -> {}).stream().flatMap(MetricSeries::cpuSteps).toList();
     }
 
     /// Erases the history of a table on all nodes, and throws unless each confirms that.
@@ -163,7 +177,8 @@ public record HistoryFunctions(
         return Math.ceilDiv(micros.longValue(), Step.SHORTEST_MILLIS * 1000) * Step.SHORTEST_MILLIS;
     }
 
-    private List<Step> gather(HistoryQuery query) {
+    private static List<Step> gather(
+            Env env, List<NodeId> nodes, HistoryQuery query, Consumer<String> warnings) {
         Map<NodeId, HistoryQuery.Reply> replies =
                 new Broadcast<>(env, HistoryQuery.SERVICE, HistoryQuery.TIMEOUT_NANOS)
                         .ask(nodes, query);

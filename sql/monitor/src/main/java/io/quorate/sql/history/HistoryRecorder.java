@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.statistics.UsageTally.Count;
 import io.quorate.sql.ddl.statistics.ClusterUsage;
 import io.quorate.sql.internal.NodeHistory;
 import io.quorate.sql.monitor.StatementMonitor;
+import io.quorate.sql.monitor.StatementTotals;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,8 +47,10 @@ public final class HistoryRecorder implements NodeHistory {
     /// The running step of each series.
     private final List<Tally> running =
             Arrays.stream(Series.values())
-                    .map(series -> new Tally(series, series.stepBytesMax()))
+                    .map(series -> new Tally(series, series.heldBytesMax()))
                     .toList();
+
+    private volatile boolean isClosed;
 
     // Guarded by this.
     private final MetricSeries metrics;
@@ -77,7 +80,7 @@ public final class HistoryRecorder implements NodeHistory {
         this.monitor = monitor;
         lockWaits = env.metrics().counter(MetricSeries.LOCK_WAITS);
         lockWaitMicros = env.metrics().counter(MetricSeries.LOCK_WAIT_MICROS);
-        keys = new KeySeries(catalogs);
+        keys = new KeySeries(env.clock(), catalogs);
         metrics = new MetricSeries(env);
         store = new HistoryStore(env, () -> !isDiskLow.getAsBoolean());
         // Readings fall on whole seconds, when the node wakes for its other loops.
@@ -90,6 +93,7 @@ public final class HistoryRecorder implements NodeHistory {
         monitor.onSlowStatement(
                 run -> tallyOf(Series.SLOW_STATEMENTS).add(SlowSeries.entryOf(run)));
         monitor.onWait(this::countWait);
+        monitor.onChange(this::countStatement);
         env.network().serve(HistoryQuery.SERVICE, (_, query) -> answer(query));
         env.network().serve(Erasure.SERVICE, (_, erasure) -> erase(erasure));
         sampler = new Periodic(env, "history").start(this::nanosToNextSecond, this::endSecond);
@@ -113,11 +117,19 @@ public final class HistoryRecorder implements NodeHistory {
 
     @Override
     public void close() {
+        isClosed = true;
         sampler.stop();
         try {
             endStep();
         } finally {
             store.close();
+        }
+    }
+
+    private void countStatement(@Nullable StatementTotals before, StatementTotals now) {
+        Catalog catalog = catalogs.get();
+        if (catalog != null) {
+            tallyOf(Series.STATEMENTS).add(StatementSeries.entryOf(before, now, catalog));
         }
     }
 
@@ -168,7 +180,8 @@ public final class HistoryRecorder implements NodeHistory {
 
     private HistoryQuery.Reply answer(HistoryQuery query) {
         Deadline deadline = Deadline.in(env, HistoryQuery.TIMEOUT_NANOS);
-        HistoryQuery.Reply reply = read(query, deadline).await(env, deadline.leftNanos());
+        HistoryQuery.Reply reply =
+                isClosed ? null : read(query, deadline).await(env, deadline.leftNanos());
         return reply == null ? new HistoryQuery.Reply(List.of(), false) : reply;
     }
 
@@ -176,13 +189,14 @@ public final class HistoryRecorder implements NodeHistory {
     private synchronized Promise<HistoryQuery.Reply> read(HistoryQuery query, Deadline deadline) {
         collect();
         Series series = query.series();
+        List<Entry> entries = new ArrayList<>(tallyOf(series).entries());
+        Catalog catalog = catalogs.get();
+        if (series == Series.CONTENTION && catalog != null) {
+            entries.addAll(keys.unfinishedWaits(catalog));
+        }
         return store.read(
                 query,
-                new Step(
-                        series,
-                        runningSinceMillis,
-                        Step.SHORTEST_MILLIS,
-                        tallyOf(series).entries()),
+                new Step(series, runningSinceMillis, Step.SHORTEST_MILLIS, entries),
                 deadline);
     }
 
@@ -208,10 +222,10 @@ public final class HistoryRecorder implements NodeHistory {
 
     private void collect() {
         collectMetrics();
+        tallyOf(Series.METRICS).add(metrics.takeThreadTimes());
         Catalog catalog = catalogs.get();
         if (catalog != null) {
-            monitor.takeChanges((before, now) ->
-                    tallyOf(Series.STATEMENTS).add(StatementSeries.entryOf(before, now, catalog)));
+            monitor.reportChanges();
             for (Count count : usage.takeUnrecorded()) {
                 TableSeries.record(count, catalog, tallyOf(Series.TABLES));
             }

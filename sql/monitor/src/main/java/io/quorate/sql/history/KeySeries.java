@@ -1,10 +1,15 @@
 package io.quorate.sql.history;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Clock;
 import io.quorate.common.metrics.KeyObserver;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.monitor.RecordedKeys;
 import io.quorate.sql.row.Keys;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +25,15 @@ final class KeySeries implements KeyObserver {
 
     private final Tally sampled = new Tally(Series.KEY_RANGES, Series.KEY_RANGES.stepBytesMax());
     private final Tally contended = new Tally(Series.CONTENTION, Series.CONTENTION.stepBytesMax());
+    private final Clock clock;
     private final RecordedKeys names;
+    private final AtomicLong lastWaitNumber = new AtomicLong();
+    private final Map<Long, Unfinished> unfinished = new ConcurrentHashMap<>();
 
-    KeySeries(Supplier<@Nullable Catalog> catalogs) {
+    private record Unfinished(ByteSlice key, long sinceNanos) {}
+
+    KeySeries(Clock clock, Supplier<@Nullable Catalog> catalogs) {
+        this.clock = clock;
         names = new RecordedKeys(catalogs);
     }
 
@@ -36,14 +47,40 @@ final class KeySeries implements KeyObserver {
         add(contended, key, 0, CONFLICT_MICROS, 0L, 0L, 1L);
     }
 
+    @Override
+    public Runnable waiting(ByteSlice key, long sinceNanos) {
+        long number = lastWaitNumber.incrementAndGet();
+        unfinished.put(number, new Unfinished(shortCopy(key), sinceNanos));
+        return () -> unfinished.remove(number);
+    }
+
     void waited(ByteSlice key, long micros) {
-        add(contended, key, micros, micros, 1L, micros, 0L);
+        addWait(contended, key, micros);
+    }
+
+    /// Returns the waits that go on, with their lengths so far. They are not stored, since each
+    /// counts whole when its statement ends.
+    List<Entry> unfinishedWaits(Catalog catalog) {
+        Tally waits = new Tally(Series.CONTENTION, Series.CONTENTION.stepBytesMax());
+        for (Unfinished wait : unfinished.values()) {
+            addWait(waits, wait.key(), (clock.nanos() - wait.sinceNanos()) / 1000);
+        }
+        Tally described = new Tally(Series.CONTENTION, Series.CONTENTION.stepBytesMax());
+        waits.take().forEach(entry -> describe(entry, catalog, described));
+        return described.take();
+    }
+
+    private static void addWait(Tally tally, ByteSlice key, long micros) {
+        add(tally, key, micros, micros, 1L, micros, 0L);
+    }
+
+    private static ByteSlice shortCopy(ByteSlice key) {
+        return ByteSlice.wrap(key.slice(0, Math.min(key.length(), KEY_BYTES_MAX)).toByteArray());
     }
 
     private static void add(Tally tally, ByteSlice key, long peak, Long... sums) {
         if (key.startsWith(Keys.ROWS) && key.length() >= Keys.INDEX_PREFIX_BYTES) {
-            byte[] copy = key.slice(0, Math.min(key.length(), KEY_BYTES_MAX)).toByteArray();
-            tally.add(Entry.of(ByteSlice.wrap(copy), peak, sums));
+            tally.add(Entry.of(shortCopy(key), peak, sums));
         }
     }
 

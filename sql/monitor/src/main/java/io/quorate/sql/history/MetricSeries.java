@@ -4,16 +4,20 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.usage.ThreadTimes;
 import io.quorate.common.metrics.Latency;
+import io.quorate.sql.internal.NodeHistory.CpuStep;
 import io.quorate.sql.monitor.StatementMonitor;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the main metrics of a node into one entry. Its sums are the milliseconds covered, the number of readings, the buckets of
-/// [#HISTOGRAMS], [#COUNTERS] and [#GAUGES]. These positions are stored, so a new metric must follow all others. For one thread at a time.
+/// [#HISTOGRAMS], [#COUNTERS], [#GAUGES], and the microseconds that its threads ran and waited. These positions are stored, so a new metric must follow all others. For one thread at a time.
 final class MetricSeries {
     static final String LOCK_WAITS = "quorate_sql_lock_waits_total";
     static final String LOCK_WAIT_MICROS = "quorate_sql_lock_wait_micros_total";
@@ -53,6 +57,8 @@ final class MetricSeries {
     private static final int FIRST_BUCKET = 2;
     private static final int FIRST_COUNTER = FIRST_BUCKET + HISTOGRAMS.size() * Latency.BUCKETS;
     private static final int FIRST_GAUGE = FIRST_COUNTER + COUNTERS.size();
+    private static final int RUN_MICROS = FIRST_GAUGE + GAUGES.size();
+    private static final int WAIT_MICROS = RUN_MICROS + 1;
 
     /// Weeks of such readings add up without overflow.
     private static final long READING_MAX = 1L << 40;
@@ -61,6 +67,7 @@ final class MetricSeries {
     private final Entry nothing;
     private long readings;
     private List<Long> taken;
+    private ThreadTimes takenTimes;
 
     /// The units are multiples of the metric's own.
     private record Gauge(String name, long storedUnit, long shownUnit) {}
@@ -69,6 +76,7 @@ final class MetricSeries {
         this.env = env;
         nothing = Entry.of(Codecs.encode(NODE, env.node()), 0);
         taken = totals();
+        takenTimes = env.tasks().threadTimes();
     }
 
     /// An entry that covers no time.
@@ -92,6 +100,33 @@ final class MetricSeries {
                             READING_MAX));
         }
         return nothing.withSums(sums);
+    }
+
+    /// Returns the growth of the threads' times since the last call, which [#take] leaves out
+    /// because they cost more to read.
+    Entry takeThreadTimes() {
+        ThreadTimes times = env.tasks().threadTimes();
+        if (times.equals(takenTimes)) {
+            return nothing;
+        }
+        List<Long> sums = new ArrayList<>(Collections.nCopies(RUN_MICROS, 0L));
+        sums.add((times.runNanos() - takenTimes.runNanos()) / 1000);
+        sums.add((times.waitNanos() - takenTimes.waitNanos()) / 1000);
+        takenTimes = times;
+        return nothing.withSums(sums);
+    }
+
+    /// Returns the threads' times in a step, for the nodes that have measured them.
+    static Stream<CpuStep> cpuSteps(Step step) {
+        return step.entries().stream()
+                .filter(entry -> entry.sum(RUN_MICROS) > 0 && entry.sum(MILLIS) > 0)
+                .map(entry ->
+                        new CpuStep(
+                                step.startMillis(),
+                                Codecs.decode(NODE, entry.key()).value(),
+                                entry.sum(MILLIS),
+                                entry.sum(RUN_MICROS),
+                                entry.sum(WAIT_MICROS)));
     }
 
     private List<Long> totals() {

@@ -9,6 +9,8 @@ enum Series {
     CONTENTION(4),
     KEY_RANGES(16);
 
+    private static final int HELD_STATEMENTS_BYTES_MAX = 256 << 10;
+
     private final int kibibytes;
 
     Series(int kibibytes) {
@@ -18,5 +20,10 @@ enum Series {
     /// The room for the entries of one stored step.
     int stepBytesMax() {
         return kibibytes << 10;
+    }
+
+    /// The room for the entries of one step in memory, where each statement has its text.
+    int heldBytesMax() {
+        return this == STATEMENTS ? HELD_STATEMENTS_BYTES_MAX : stepBytesMax();
     }
 }

@@ -14,6 +14,10 @@ record Step(Series series, long startMillis, long millis, List<Entry> entries) {
         return timeMillis - Math.floorMod(timeMillis, stepMillis);
     }
 
+    Step withEntries(List<Entry> others) {
+        return new Step(series, startMillis, millis, others);
+    }
+
     long bytes() {
         return entries.stream().mapToLong(Entry::bytes).sum();
     }

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +46,27 @@ record StepFile(Disk.DiskFile file) implements Closeable {
 
     /// Passes on the intact steps that the query asks for.
     void read(HistoryQuery query, Consumer<Step> steps) throws IOException {
+        if (query.series() != Series.STATEMENTS) {
+            read(query.series(), each -> query.overlaps(each.startMillis(), each.millis()), steps);
+            return;
+        }
+        // The texts may be in steps before the period.
+        StatementTexts texts = new StatementTexts();
+        read(
+                Series.STATEMENTS,
+                _ -> true,
+                stored -> {
+                    texts.note(stored);
+                    if (query.overlaps(stored.startMillis(), stored.millis())) {
+                        steps.accept(texts.unpack(stored));
+                    }
+                });
+    }
+
+    /// Passes on some intact steps of a series, as they are stored.
+    void read(Series series, Predicate<Header> isWanted, Consumer<Step> steps) throws IOException {
         for (Header header : headers()) {
-            if (header.series() == query.series().ordinal()
-                    && query.overlaps(header.startMillis(), header.millis())) {
+            if (header.series() == series.ordinal() && isWanted.test(header)) {
                 Step step = stepOf(header);
                 if (step != null) {
                     steps.accept(step);

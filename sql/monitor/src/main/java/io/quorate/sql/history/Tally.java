@@ -2,7 +2,6 @@ package io.quorate.sql.history;
 
 import io.quorate.common.bytes.ByteSlice;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,14 +35,17 @@ final class Tally {
         return taken;
     }
 
-    /// Those that fit, heaviest first.
+    /// Returns those that fit, heaviest first. Statements that do not are added up.
     synchronized List<Entry> entries() {
         List<Entry> all = new ArrayList<>(entries.values());
+        if (series == Series.STATEMENTS) {
+            return StatementSeries.fit(all, bytesMax, Entry::bytes);
+        }
         if (series == Series.KEY_RANGES && bytes > bytesMax) {
             // Dropping the light keys would hide a load that is spread evenly.
             all = KeyRanges.thin(all, all.size() * bytesMax / bytes * 3 / 4);
         }
-        all.sort(Comparator.comparingLong(Entry::weight).reversed().thenComparing(Entry::key));
+        all.sort(Entry.HEAVIEST_FIRST);
         List<Entry> kept = new ArrayList<>();
         long room = bytesMax;
         for (Entry entry : all) {

@@ -45,7 +45,7 @@ public final class RecordedKeys {
     /// Keys are cut short, or are the bounds of scans. A decoder that fails on one must not stop the node.
     private static String textOf(ByteSlice key, TableDescriptor table) {
         try {
-            return new KeyText(List.of(table), SessionFormat.DEFAULT).of(key);
+            return new KeyText(List.of(table), SessionFormat.DEFAULT).ofNearest(key);
         } catch (RuntimeException | InvariantBroken failure) {
             log.error("cannot print a key table={}", table.oid(), failure);
             return table.name() + "/?";

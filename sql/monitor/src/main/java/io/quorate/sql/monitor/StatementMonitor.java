@@ -253,11 +253,17 @@ public final class StatementMonitor {
         errors.increment();
     }
 
-    /// Reports each statement that has run on this node since the last call. For one thread at a time.
+    /// Sets the listener for the growth of this node's totals. It is called by [#reportChanges], and
+    /// when a statement is evicted or reset, so it misses no run.
     ///
-    /// @param changes takes the totals then, or null if they began later, and the totals now
-    public void takeChanges(BiConsumer<@Nullable StatementTotals, StatementTotals> changes) {
-        table.takeChanges(changes);
+    /// @param listener takes a statement's totals at its last call, or null, and those now. It must not block
+    public void onChange(BiConsumer<@Nullable StatementTotals, StatementTotals> listener) {
+        table.onChange(listener);
+    }
+
+    /// Tells the listener of [#onChange] about each statement that has run since it was last told.
+    public void reportChanges() {
+        table.reportChanges();
     }
 
     /// Summed over the nodes that answer.

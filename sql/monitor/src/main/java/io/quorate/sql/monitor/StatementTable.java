@@ -34,6 +34,8 @@ final class StatementTable {
     /// Entries are added and removed under this table's monitor.
     private final Map<StatementKey, Entry> entries = new ConcurrentHashMap<>();
 
+    private volatile @Nullable BiConsumer<@Nullable StatementTotals, StatementTotals> listener;
+
     StatementTable(Clock clock, LongAdder evictions) {
         this.clock = clock;
         this.evictions = evictions;
@@ -74,25 +76,38 @@ final class StatementTable {
         return entries.values().stream().map(Entry::totals).toList();
     }
 
-    /// See [StatementMonitor#takeChanges].
-    void takeChanges(BiConsumer<@Nullable StatementTotals, StatementTotals> changes) {
-        for (Entry entry : entries.values()) {
-            StatementTotals before = entry.taken;
-            StatementTotals now = entry.totals();
-            if (!now.equals(before)) {
-                entry.taken = now;
-                changes.accept(before, now);
-            }
+    /// See [StatementMonitor#onChange].
+    void onChange(BiConsumer<@Nullable StatementTotals, StatementTotals> newListener) {
+        listener = newListener;
+    }
+
+    /// See [StatementMonitor#reportChanges].
+    void reportChanges() {
+        entries.values().forEach(this::report);
+    }
+
+    private void report(Entry entry) {
+        BiConsumer<@Nullable StatementTotals, StatementTotals> changes = listener;
+        if (changes != null) {
+            entry.report(changes);
+        }
+    }
+
+    private void remove(StatementKey key) {
+        Entry removed = entries.remove(key);
+        if (removed != null) {
+            report(removed);
         }
     }
 
     /// @param pattern a field that is 0 matches everything
     synchronized void reset(StatementKey pattern) {
-        entries.keySet()
-                .removeIf(key ->
+        entries.keySet().stream()
+                .filter(key ->
                         (pattern.user() == 0 || pattern.user() == key.user())
                                 && (pattern.database() == 0 || pattern.database() == key.database())
-                                && (pattern.queryId() == 0 || pattern.queryId() == key.queryId()));
+                                && (pattern.queryId() == 0 || pattern.queryId() == key.queryId()))
+                .forEach(this::remove);
     }
 
     private synchronized Entry insert(Entry fresh) {
@@ -106,7 +121,7 @@ final class StatementTable {
                     .map(entry -> Map.entry(entry.key, entry.usedNanos() - fresh.usedNanos()))
                     .sorted(Comparator.comparingLong(Map.Entry::getValue))
                     .limit(ENTRIES_MAX / 10)
-                    .forEach(oldest -> entries.remove(oldest.getKey()));
+                    .forEach(oldest -> remove(oldest.getKey()));
             evictions.add(ENTRIES_MAX / 10);
         }
         entries.put(fresh.key, fresh);
@@ -117,8 +132,10 @@ final class StatementTable {
         final StatementKey key;
         final String query;
         volatile String plan = "";
-        volatile @Nullable StatementTotals taken;
         private final AtomicLong planDueNanos;
+
+        /// Guarded by this.
+        private @Nullable StatementTotals reported;
 
         /// One until two threads collide, and then one for each stripe of threads.
         private volatile List<Counters> stripes;
@@ -157,6 +174,14 @@ final class StatementTable {
                     Stream.concat(stripes.stream(), Stream.generate(() -> new Counters(nowNanos)))
                             .limit(STRIPES)
                             .toList();
+        }
+
+        synchronized void report(BiConsumer<@Nullable StatementTotals, StatementTotals> changes) {
+            StatementTotals now = totals();
+            if (!now.equals(reported)) {
+                changes.accept(reported, now);
+                reported = now;
+            }
         }
 
         long usedNanos() {

@@ -17,13 +17,15 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HistoryFilesTest {
     private static final long START = 500_000 * HOUR_MILLIS;
     private static final String FIRST_FILE = "history/500000";
 
     private final SimDisk disk = new SimDisk(new SimRandom(1));
-    private HistoryFiles files = new HistoryFiles(disk);
+    private HistoryFiles files = new HistoryFiles(disk, () -> true);
 
     @Test
     void stepsGrowWithAgeAndKeepTheirSumsForFourteenDays() throws IOException {
@@ -49,8 +51,13 @@ class HistoryFilesTest {
                 LongStream.rangeClosed(0, HistoryFiles.KEPT_HOURS)
                         .map(age -> HOUR_MILLIS / HistoryFiles.stepMillisAt(age))
                         .sum();
-        assertThat(steps * stepBytes).isLessThan(180_000_000);
-        assertThat(360 * stepBytes).isLessThan(HistoryFiles.FILE_BYTES_MAX);
+        long extraBytes =
+                LongStream.rangeClosed(0, HistoryFiles.KEPT_HOURS)
+                        .map(age -> StatementTexts.extraBytesMax(HistoryFiles.stepMillisAt(age)))
+                        .sum();
+        assertThat(steps * stepBytes + extraBytes).isLessThan(180_000_000);
+        assertThat(360 * stepBytes + StatementTexts.extraBytesMax(Step.SHORTEST_MILLIS))
+                .isLessThan(HistoryFiles.FILE_BYTES_MAX);
     }
 
     @Test
@@ -62,7 +69,7 @@ class HistoryFilesTest {
             try (Disk.DiskFile file = disk.open(FIRST_FILE)) {
                 file.truncate(bytes + kept);
             }
-            files = new HistoryFiles(disk);
+            files = new HistoryFiles(disk, () -> true);
             assertThat(sum()).isEqualTo(1);
             append(START, 10);
             assertThat(sum()).isEqualTo(11);
@@ -84,20 +91,37 @@ class HistoryFilesTest {
 
     @Test
     void aFailedRewriteKeepsTheOldFile() throws IOException {
-        append(START, 1);
+        appendHours(0, 3);
         disk.limitBytes(disk.usedBytes() + 5);
-        assertThatIOException().isThrownBy(() -> append(START + 5 * HOUR_MILLIS, 10));
+        assertThatIOException().isThrownBy(() -> append(START + 3 * HOUR_MILLIS, 10));
         disk.limitBytes(Long.MAX_VALUE);
-        append(START + 5 * HOUR_MILLIS, 100);
-        assertThat(sum()).isEqualTo(101);
-        assertThat(disk.files()).hasSize(2);
+        append(START + 3 * HOUR_MILLIS, 100);
+        assertThat(sum()).isEqualTo(103);
+        assertThat(disk.files()).hasSize(4);
     }
 
-    @Test
-    void aClockThatIsSetBackDeletesNothing() throws IOException {
-        append(START, 1);
-        append(HOUR_MILLIS, 10);
-        assertThat(sum()).isEqualTo(11);
+    @ParameterizedTest
+    @ValueSource(ints = {-499_999, -30 * 24, -50, 10 * 24, 30 * 24})
+    void aJumpOfTheClockNeitherDeletesNorCoarsens(int hours) throws IOException {
+        appendHours(0, 100);
+        append(START + (99 + hours) * HOUR_MILLIS, 1000);
+        files = new HistoryFiles(disk, () -> true);
+        append(START + 99 * HOUR_MILLIS, 1);
+        assertThat(sum() % 1000).as("what the right clock recorded").isEqualTo(101);
+        assertThat(steps())
+                .filteredOn(step -> step.startMillis() == START + 98 * HOUR_MILLIS)
+                .extracting(Step::millis)
+                .containsExactly(Step.SHORTEST_MILLIS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-30 * 24, 30 * 24})
+    void aGapCountsOnceTheNodeHasRunForADay(int gapHours) throws IOException {
+        appendHours(0, 5);
+        appendHours(gapHours, 24);
+        assertThat(sum()).isEqualTo(29);
+        appendHours(gapHours + 24, 1);
+        assertThat(sum()).isEqualTo(25);
     }
 
     @Test
@@ -134,6 +158,12 @@ class HistoryFilesTest {
 
     private static ByteSlice key(int index, int value) {
         return ByteSlice.of('t', 0, 0, 0, 1, 0, index, value >> 8, value & 0xff);
+    }
+
+    private void appendHours(int first, int count) throws IOException {
+        for (int hour = first; hour < first + count; hour++) {
+            append(START + hour * HOUR_MILLIS, 1);
+        }
     }
 
     private void append(long startMillis, long count) throws IOException {

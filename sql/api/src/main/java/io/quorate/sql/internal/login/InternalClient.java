@@ -18,4 +18,15 @@ public interface InternalClient extends Client {
                 @Override
                 public void disconnect() {}
             };
+
+    /// Returns whether even its statements without tables renew the node's catalog and take a
+    /// timestamp. A client that says no has to check that catalog itself.
+    default boolean needsMajority() {
+        return true;
+    }
+
+    /// As [#needsMajority()], for any client.
+    static boolean needsMajority(Client client) {
+        return !(client instanceof InternalClient own) || own.needsMajority();
+    }
 }

@@ -9,6 +9,7 @@ import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.feed.log.ChangeLog;
+import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.session.setting.Settings;
@@ -80,7 +81,8 @@ public record SessionTransaction(
                         settings,
                         temporary,
                         locks,
-                        state.open("a schema change"));
+                        state.open("a schema change"),
+                        InternalClient.needsMajority(client));
         Savepoints savepoints = new Savepoints(active, block, undo, settings, listeners, state);
         TransactionCompletion completion =
                 new TransactionCompletion(

@@ -9,6 +9,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.feed.log.CapturedChanges;
+import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.session.setting.Settings;
@@ -80,6 +81,14 @@ public final class TransactionCompletion {
             return false;
         }
         InternalTransaction open = active.current();
+        if (open != null
+                && !InternalClient.needsMajority(client)
+                && open.startedAt() == null
+                && !open.hasWrites()) {
+            // It has read and written nothing, and a commit would ask the oracle for a timestamp.
+            rollback();
+            return true;
+        }
         SchemaTransaction own = active.changes();
         try {
             if (remoteCommitError != null) {

@@ -44,6 +44,7 @@ public final class TransactionStarter {
     private final TemporaryObjects temporary;
     private final SessionLocks locks;
     private final Reservation changeMemory;
+    private final boolean needsMajority;
 
     /// Whether the transaction has yet to run a statement.
     private boolean isUnused;
@@ -64,7 +65,9 @@ public final class TransactionStarter {
             Settings settings,
             TemporaryObjects temporary,
             SessionLocks locks,
-            Reservation changeMemory) {
+            Reservation changeMemory,
+            boolean needsMajority) {
+        this.needsMajority = needsMajority;
         this.active = active;
         this.block = block;
         this.visibleSchema = visibleSchema;
@@ -164,7 +167,8 @@ public final class TransactionStarter {
     /// Catches up with schema changes that this node may have missed. That needs other nodes, so not while it may
     /// read stale data without them.
     public void refreshSchema() {
-        if (active.readLagNanos() == 0
+        if (needsMajority
+                && active.readLagNanos() == 0
                 && !(isStaleAllowed() && manager.staleLagNanos() <= stalenessNanosMax())) {
             schemas.refresh();
         }

@@ -7,6 +7,7 @@ import io.quorate.common.env.Disk;
 import io.quorate.common.env.Promise;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.SimDisk;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario;
 import java.io.IOException;
@@ -81,6 +82,102 @@ class StoredHistoryTest {
                 .isEqualTo("quorate|quorate|UPDATE t SET v = $1 WHERE id = $2|1");
         assertThat(reader.query("SELECT node" + METRICS + "WHERE lock_wait_ms > 2500"))
                 .isEqualTo("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM t WHERE id = 7",
+                "BEGIN; DELETE FROM t WHERE id = 7; COMMIT",
+                "BEGIN; UPDATE t SET v = 0 WHERE id BETWEEN 5 AND 9; COMMIT"
+            })
+    void aLongWaitIsOneRequestAndOneSpanAndShowsWhileItLasts(String script) {
+        Scenario.Connection holder = start();
+        holder.run("BEGIN; UPDATE t SET v = -v WHERE id = 7");
+        Scenario.Connection waiter = cluster.connect(2);
+        Scenario.Connection reader = cluster.connect(3);
+        waiter.run("SET tracing = on");
+        Promise<String> waiting = waiter.start(script);
+        pass(12);
+        String contended =
+                "SELECT key, waits, wait_ms::int / 1000, longest_wait_ms::int / 1000" + CONTENTION;
+        String meanwhile = reader.query(contended);
+        holder.run("COMMIT");
+        cluster.promptly(waiting);
+        pass(2);
+        String spans = " FROM quorate_internal.trace_spans ";
+        String requests = "SELECT sum(requests) < 12" + RANGES + "WHERE first_key = 't/7'";
+
+        assertThat(
+                        List.of(
+                                meanwhile,
+                                reader.query(contended + "WHERE waits > 0"),
+                                reader.query(requests),
+                                reader.query(
+                                        "SELECT count(*), max(duration_ms) > 11000, min(detail) ~ '^row t/7, held by'"
+                                                + spans
+                                                + "WHERE name = 'lock wait'"),
+                                reader.query("SELECT count(*) < 80" + spans)))
+                .zipSatisfy(
+                        List.of(
+                                "t/7.1.1[12].1[12]",
+                                "t/7.1.1[12].1[12]",
+                                "true",
+                                "1.true.true",
+                                "true"),
+                        (found, pattern) -> assertThat(found).matches(pattern));
+    }
+
+    @Test
+    @LongTier
+    void theSumsOfStatementsCoverEveryCall() throws IOException {
+        Scenario.Connection client = start();
+        String ormCalls = "SELECT count(*), sum(calls)::int" + STATEMENTS + "WHERE query ~ 'orm_'";
+        for (int step = 0; step < 2; step++) {
+            for (int statement = 0; statement < 40; statement++) {
+                client.run(
+                        "SELECT 1 AS orm_"
+                                + statement
+                                + ", v AS some_long_name".repeat(40)
+                                + " FROM t WHERE id = 1");
+            }
+            pass(11);
+        }
+        assertThat(client.query(ormCalls)).isEqualTo("40|80");
+        assertThat(stored(1)).containsOnlyOnce("AS orm_39,");
+
+        client.run("CREATE ROLE ann");
+        Scenario.Connection ann = cluster.connect(1);
+        ann.run("SET SESSION AUTHORIZATION ann");
+        // More than pg_stat_statements keeps.
+        for (int statement = 0; statement < 1_100; statement++) {
+            ann.run("SET application.setting_" + statement + " = 1");
+        }
+        client.run("SELECT pg_stat_statements_reset()");
+        pass(11);
+        String ofAnn = STATEMENTS + "WHERE user_name = 'ann' AND query !~ 'AUTHORIZATION' ";
+        assertThat(client.query("SELECT sum(calls)::int" + ofAnn)).isEqualTo("1100");
+        // So many steps leave little room for each.
+        String crowded = " FROM quorate_statement_history(now() - interval '2 h', now(), '10 s') ";
+        assertThat(ann.query("SELECT sum(calls)::int" + crowded + "WHERE query !~ 'history'"))
+                .isEqualTo(
+                        ann.query(
+                                "SELECT sum(calls)::int"
+                                        + STATEMENTS
+                                        + "WHERE query !~ 'history'"));
+        assertThat(ann.query("SELECT DISTINCT database, query" + crowded + "WHERE queryid IS NULL"))
+                .isEqualTo("quorate|<other statements>");
+    }
+
+    @Test
+    void aScanThatGoesOnAfterARowCountsAtThatRow() {
+        Scenario.Connection client = start();
+        client.run("INSERT INTO t SELECT i, i FROM generate_series(101, 3000) i");
+        client.run("BEGIN; DECLARE c CURSOR FOR SELECT * FROM t; MOVE 2500 c; COMMIT");
+        pass(2);
+        assertThat(client.query("SELECT first_key, last_key" + RANGES))
+                .containsPattern("t/[12]\\d{3}")
+                .doesNotContain("\\x");
     }
 
     @Test
@@ -288,6 +385,8 @@ class StoredHistoryTest {
         disk.limitBytes(disk.usedBytes() * 11 / 10);
         pass(1);
         assertThat(cluster.metric(1, "quorate_raftstore_disk_full")).isEqualTo(1);
+        assertThat(cluster.machine(1).env().metrics().events().recent())
+                .anyMatch(event -> event.message().startsWith("the disk of node 1 is full"));
         bytes = stored(1).length();
         pass(30);
         assertThat(stored(1)).hasSize(bytes);

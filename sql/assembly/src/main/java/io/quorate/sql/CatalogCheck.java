@@ -1,0 +1,59 @@
+package io.quorate.sql;
+
+import io.quorate.common.broadcast.Broadcast;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.Service;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Decides whether this node's catalog may authorize a reader of the nodes' records, also without a
+/// majority. Thread-safe.
+///
+/// A node without a lease cannot tell dead peers from a partition behind which a privilege has been
+/// revoked. But the reader gets records only from the nodes that answer, so it suffices that none of
+/// those knows a newer catalog.
+final class CatalogCheck {
+    private static final long CALL_NANOS = 1_000_000_000L;
+
+    /// The reply is 0 from a node that has loaded no catalog.
+    private static final Service<Boolean, Long> SERVICE =
+            new Service<>(
+                    "catalog-version", Codecs.versioned(1, Codecs.NOTHING), Codecs.of(Long.class));
+
+    private final Env env;
+    private final SchemaManager schemas;
+    private final Supplier<List<NodeId>> nodes;
+
+    CatalogCheck(Env env, SchemaManager schemas, Supplier<List<NodeId>> nodes) {
+        this.env = env;
+        this.schemas = schemas;
+        this.nodes = nodes;
+        env.network().serve(SERVICE, (_, _) -> versionOf(schemas));
+    }
+
+    /// See [QuorateSql#checkCatalog].
+    boolean check() {
+        Catalog known = schemas.catalog();
+        if (schemas.leases().isLeased(known)) {
+            return true;
+        }
+        if (ClusterFeature.CATALOG_VERSIONS.isActive(env)
+                && new Broadcast<>(env, SERVICE, CALL_NANOS)
+                        .ask(nodes.get(), true).values().stream()
+                                .allMatch(version -> version <= known.version())) {
+            return false;
+        }
+        schemas.refresh();
+        return true;
+    }
+
+    private static long versionOf(SchemaManager schemas) {
+        Catalog catalog = schemas.leases().current();
+        return catalog == null ? 0 : catalog.version();
+    }
+}
