@@ -7,6 +7,7 @@ import io.quorate.common.env.Disk;
 import io.quorate.common.env.Promise;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.SimDisk;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario;
 import java.io.IOException;
@@ -128,6 +129,7 @@ class StoredHistoryTest {
     }
 
     @Test
+    @LongTier
     void theSumsOfStatementsCoverEveryCall() throws IOException {
         Scenario.Connection client = start();
         String ormCalls = "SELECT count(*), sum(calls)::int" + STATEMENTS + "WHERE query ~ 'orm_'";
