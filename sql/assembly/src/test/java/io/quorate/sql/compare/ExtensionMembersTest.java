@@ -50,8 +50,7 @@ final class ExtensionMembersTest {
 
     @Test
     void theExtensionsOfPostgresAreWholeOrListed() throws Exception {
-        try (PostgresServer server =
-                PostgresServer.startPreloading("pg_stat_statements,pg_trgm")) {
+        try (PostgresServer server = PostgresServer.startPreloading("pg_stat_statements,pg_trgm")) {
             compare(
                     server,
                     EnumSet.complementOf(

@@ -311,7 +311,9 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
                 }
                 Callee callee =
                         ExtensionCalls.bind(
-                                Callee.of(expressions.binding().revised().of(function)), expressions.binding(), expressions.place());
+                                Callee.of(expressions.binding().revised().of(function)),
+                                expressions.binding(),
+                                expressions.place());
                 yield function.function().name().equals("pg_typeof")
                         ? typeOf(call, callee, coerced.getFirst())
                         : ShortIds.call(callee, coerced);

@@ -115,9 +115,7 @@ public final class DatabaseCodec {
         PostgresVersion presented =
                 version == VERSION ? PostgresVersion.DEFAULT : PostgresVersion.of(in.getByte());
         ValuesVersion computed =
-                version == EXTENDED
-                        ? ValuesVersion.of(in.getByte())
-                        : ValuesVersion.DEFAULT;
+                version == EXTENDED ? ValuesVersion.of(in.getByte()) : ValuesVersion.DEFAULT;
         if (presented == null || computed == null) {
             throw new CorruptBytes("a database with an unknown version of PostgreSQL");
         }
