@@ -70,6 +70,7 @@ class SourceTest {
                     "ForeignKeys",
                     "PolicyChanges",
                     "Relations",
+                    "Recomputation",
                     "RestoredReplication",
                     "TriggerRules");
 
