@@ -208,13 +208,17 @@ public final class ConsoleApi implements Function<Request, Response> {
     /// As [#rows], for a page that reads only what the nodes have recorded.
     private static Response records(
             NodeMonitor node, Login login, Request request, Function<ConsoleSession, Object> read) {
-        try (ConsoleSession session =
-                ConsoleSession.forRecords(node.sql(), login, request.remote())) {
+        QuorateSql engine = node.sql();
+        return engine.readRecords(isConfirmed -> {
             // The node may have caught up since the login was checked.
-            return holds(node.sql(), login, request)
-                    ? Json.ok(read.apply(session))
-                    : unauthorized(LOG_IN);
-        }
+            if (!holds(engine, login, request)) {
+                return unauthorized(LOG_IN);
+            }
+            try (ConsoleSession session =
+                    ConsoleSession.forRecords(engine, login, request.remote(), isConfirmed)) {
+                return Json.ok(read.apply(session));
+            }
+        });
     }
 
     private Response logIn(QuorateSql engine, Request request) {

@@ -57,9 +57,10 @@ final class ConsoleSession implements AutoCloseable {
 
     /// Opens a session that reads only the nodes' history, statistics and traces, and so needs no
     /// majority. Without one the privileges may be outdated, so it shows no values of rows.
+    ///
+    /// @param isConfirmed as [QuorateSql#readRecords] gives it
     static ConsoleSession forRecords(
-            QuorateSql engine, Logins.Login login, InetSocketAddress remote) {
-        boolean isConfirmed = engine.checkCatalog();
+            QuorateSql engine, Logins.Login login, InetSocketAddress remote, boolean isConfirmed) {
         ConsoleSession opened = new ConsoleSession(engine, login, new Browser(remote, false));
         opened.hidesKeys = !isConfirmed;
         return opened;

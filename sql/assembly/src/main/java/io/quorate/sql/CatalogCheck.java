@@ -9,6 +9,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Decides whether this node's catalog may authorize a reader of the nodes' records, also without a
@@ -36,8 +37,16 @@ final class CatalogCheck {
         env.network().serve(SERVICE, (_, _) -> versionOf(schemas));
     }
 
-    /// See [QuorateSql#checkCatalog].
-    boolean check() {
+    /// See [QuorateSql#readRecords].
+    <T> T read(Function<Boolean, T> read) {
+        boolean isConfirmed = check();
+        T result = read.apply(isConfirmed);
+        // A partition may have healed meanwhile, so that nodes with a newer catalog have answered.
+        return !isConfirmed && check() ? read.apply(true) : result;
+    }
+
+    /// Returns true if the catalog is confirmed, and false if no node that answers has a newer one.
+    private boolean check() {
         Catalog known = schemas.catalog();
         if (schemas.leases().isLeased(known)) {
             return true;

@@ -80,6 +80,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -373,11 +374,13 @@ public final class QuorateSql
                 .hasPrivilegesOf(RoleDirectory.MONITOR);
     }
 
-    /// Checks this node's catalog before a user reads the nodes' history, statistics or traces.
-    /// Returns true if the cluster has confirmed the catalog, and false if it is only the newest
-    /// among the nodes that answer. Throws CANNOT_CONNECT_NOW if it is neither and cannot be renewed.
-    public boolean checkCatalog() {
-        return catalogCheck.check();
+    /// Runs a user's reading of the nodes' history, statistics or traces under a checked catalog.
+    /// Throws CANNOT_CONNECT_NOW if the catalog is outdated and cannot be renewed.
+    ///
+    /// @param read takes true if the cluster has confirmed the catalog, and false if it is only the
+    ///     newest among the nodes that answer. It may run twice, and then its first result is dropped
+    public <T> T readRecords(Function<Boolean, T> read) {
+        return catalogCheck.read(read);
     }
 
     /// Returns how long the threads of the nodes that answer ran and waited for a processor, in each

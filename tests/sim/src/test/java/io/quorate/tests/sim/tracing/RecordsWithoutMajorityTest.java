@@ -8,8 +8,10 @@ import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -43,10 +45,7 @@ final class RecordsWithoutMajorityTest {
             assertThat(scenario.connect(3).query("TABLE payroll")).contains("42P01");
             assertThat(isConfirmed(scenario)).isTrue();
 
-            scenario.world
-                    .network()
-                    .partition(List.of(new NodeId(3)), List.of(new NodeId(1), new NodeId(2)));
-            scenario.world.runFor(Duration.ofSeconds(15));
+            cutOffNode3(scenario);
             admin.run("REVOKE pg_monitor FROM agent");
             assertThat(isConfirmed(scenario)).isFalse();
             Connection agent = scenario.logIn(3, "agent", Map.of(), new Reader());
@@ -60,7 +59,42 @@ final class RecordsWithoutMajorityTest {
         }
     }
 
+    @Test
+    void aMissedRevokeHoldsForAReadingDuringWhichThePartitionHeals() {
+        try (Scenario scenario = new Scenario()) {
+            Connection admin = scenario.connect(1);
+            admin.run("CREATE ROLE agent LOGIN IN ROLE pg_monitor");
+            cutOffNode3(scenario);
+            admin.run("REVOKE pg_monitor FROM agent");
+            List<Boolean> readsAsMonitor = new ArrayList<>();
+
+            boolean isShown =
+                    read(
+                            scenario,
+                            _ -> {
+                                readsAsMonitor.add(scenario.engine(3).isMonitor("agent"));
+                                scenario.world.network().heal();
+                                return readsAsMonitor.getLast();
+                            });
+
+            assertThat(isShown).isFalse();
+            assertThat(readsAsMonitor).containsExactly(true, false);
+        }
+    }
+
+    private static void cutOffNode3(Scenario scenario) {
+        scenario.world
+                .network()
+                .partition(List.of(new NodeId(3)), List.of(new NodeId(1), new NodeId(2)));
+        scenario.world.runFor(Duration.ofSeconds(15));
+    }
+
     private static boolean isConfirmed(Scenario scenario) {
-        return scenario.world.call(scenario.machine(3).env(), scenario.engine(3)::checkCatalog);
+        return read(scenario, isConfirmed -> isConfirmed);
+    }
+
+    private static boolean read(Scenario scenario, Function<Boolean, Boolean> reading) {
+        return scenario.world.call(
+                scenario.machine(3).env(), () -> scenario.engine(3).readRecords(reading));
     }
 }
