@@ -355,7 +355,7 @@ final class SchemaComparison {
                 && !move.to().hasRelation(refusal.object());
     }
 
-    private Dump dumpOf(String database) throws IOException, InterruptedException {
+    private Dump dumpOf(String database) throws SQLException, IOException, InterruptedException {
         return move.source().schemaOf(move.target().address(database));
     }
 

@@ -158,9 +158,28 @@ final class SchemaCopy {
                     findings.attempt(
                             client, Dump.renamed(statements.get(i), name), statements.get(i));
                 }
+                if (Dump.createsExtension(statements.get(i))) {
+                    alterFunctions(schema, client);
+                }
                 if (i % STATEMENTS_PER_REPORT == 0) {
                     out.accept("Schema: %d of %d statements".formatted(i, statements.size()));
                 }
+            }
+        }
+    }
+
+    /// Gives the installed extensions' functions the volatility that they have in the source. A
+    /// refusal is only a note, since the objects that need the change are refused themselves.
+    private void alterFunctions(Dump schema, SqlClient client) throws SQLException {
+        for (String statement : schema.volatilities().changesFor(client)) {
+            try {
+                client.execute(statement);
+                findings.add(
+                        Kind.NOTE,
+                        "an extension's function gets the volatility that it has in the source",
+                        statement);
+            } catch (SQLException failure) {
+                findings.addStatement(Kind.NOTE, failure, statement);
             }
         }
     }

@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 
 /// The statements that `pg_dump` or `pg_dumpall` wrote, without comments and psql's commands. Those programs write keywords
 /// in upper case, and quote any name that has upper case.
-public record Dump(List<String> statements) {
+///
+/// @param volatilities what the statements lack. No digest covers it
+public record Dump(List<String> statements, ExtensionVolatilities volatilities) {
     /// A name as they write it.
     public static final String NAME = "(?:(?:\"[^\"]*+\")++|[a-z0-9_$]++)";
 
@@ -51,6 +53,10 @@ public record Dump(List<String> statements) {
     private static final Pattern PASSWORD = Pattern.compile("(?i)(password\"? )(?:'[^']*+')++");
 
     private static final int SUMMARY_CHARACTERS_MAX = 120;
+
+    public Dump(List<String> statements) {
+        this(statements, ExtensionVolatilities.NONE);
+    }
 
     public static Dump parse(String script) {
         List<String> statements = new ArrayList<>();
@@ -145,6 +151,10 @@ public record Dump(List<String> statements) {
                                 && !isMigrationRecord(each))
                 .map(each -> renamed(each, database))
                 .toList();
+    }
+
+    public static boolean createsExtension(String statement) {
+        return statement.startsWith("CREATE EXTENSION ");
     }
 
     /// Whether a statement sets a [DatabaseSetting] of the migration that made the dumped database.

@@ -45,7 +45,8 @@ public record OlderLocales(boolean hasOlderDatabase, Set<String> collations) {
 
     /// Returns the dump with statements that create these with their rules.
     public Dump keptIn(Dump schema) {
-        return new Dump(schema.statements().stream().map(this::keptIn).toList());
+        return new Dump(
+                schema.statements().stream().map(this::keptIn).toList(), schema.volatilities());
     }
 
     private String keptIn(String statement) {

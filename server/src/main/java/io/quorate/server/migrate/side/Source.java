@@ -81,20 +81,28 @@ public record Source(ConnectionString address, DumpPrograms programs, Exclusions
     }
 
     public SqlClient connect() throws SQLException {
-        return exclusions.applyTo(
-                SqlClient.open(
-                        DriverOptions.url(address),
-                        Connections.properties(address),
-                        LOCK_WAIT_MILLIS));
+        return exclusions.applyTo(open(address));
     }
 
-    public Dump schema() throws IOException, InterruptedException {
+    private static SqlClient open(ConnectionString server) throws SQLException {
+        return SqlClient.open(
+                DriverOptions.url(server), Connections.properties(server), LOCK_WAIT_MILLIS);
+    }
+
+    public Dump schema() throws SQLException, IOException, InterruptedException {
         return schemaOf(address);
     }
 
     /// Dumps a copy of this database as it dumps the database itself.
-    public Dump schemaOf(ConnectionString copy) throws IOException, InterruptedException {
-        return programs.schema(copy, exclusions);
+    public Dump schemaOf(ConnectionString copy)
+            throws SQLException, IOException, InterruptedException {
+        Dump schema = programs.schema(copy, exclusions);
+        if (schema.statements().stream().noneMatch(Dump::createsExtension)) {
+            return schema;
+        }
+        try (SqlClient client = open(copy)) {
+            return new Dump(schema.statements(), ExtensionVolatilities.of(client));
+        }
     }
 
     public Dump roles(SqlClient client) throws SQLException, IOException, InterruptedException {
