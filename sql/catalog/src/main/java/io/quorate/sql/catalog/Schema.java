@@ -651,6 +651,10 @@ public final class Schema {
     public List<RoutineDescriptor> findRoutines(
             @Nullable String schema, String name, List<String> searchPath) {
         List<RoutineDescriptor> found = new ArrayList<>(0);
+        if (schema == null && !searchPath.contains(PG_CATALOG)) {
+            // An extension's script may have created routines there.
+            found.addAll(findRoutines(PG_CATALOG, name, searchPath));
+        }
         for (String candidate : candidates(schema, searchPath)) {
             if (schema != null || !isTemporary(candidate)) {
                 having(Entry.key(CatalogKind.ROUTINE, candidate, name)).stream()

@@ -120,6 +120,9 @@ public final class RoutineChanges {
 
     private String schemaFor(QualifiedName name) {
         changes.known().refuseOtherDatabase(name.parts());
+        if (session.isInExtensionScript() && name.qualifier().equals(List.of(Schema.PG_CATALOG))) {
+            return Schema.PG_CATALOG;
+        }
         privileges.requireCreate(Persistence.PERMANENT, name);
         return creationSchema.apply(name);
     }
