@@ -15,6 +15,8 @@ import java.util.zip.CRC32C;
 /// A hash for each relation, routine, type, schema and role of a database. A standby compares the outlines of its primary at two
 /// times, to find the changes that the stream does not carry.
 public final class SchemaOutline {
+    /// An extension's built-in function counts only once it has another owner or other privileges.
+    /// Release 0.5.0 showed those functions in `pg_catalog`, so the outlines that it stored lack them.
     private static final String DEFINITIONS =
             """
             WITH n AS (SELECT * FROM pg_namespace WHERE nspname !~ '^pg_' AND nspname NOT IN ('information_schema', 'quorate_internal')),
@@ -36,7 +38,8 @@ public final class SchemaOutline {
             UNION ALL SELECT name, enumlabel::text FROM t JOIN pg_enum ON enumtypid = t.oid
             UNION ALL SELECT name, pg_get_constraintdef(c.oid) FROM t JOIN pg_constraint c ON contypid = t.oid
             UNION ALL SELECT format('%I.%I', nspname, proname), concat_ws(' ', p.oid, proowner, proacl, CASE WHEN prokind <> 'a' THEN md5(pg_get_functiondef(p.oid)) END)
-                FROM pg_proc p JOIN n ON n.oid = pronamespace
+                FROM pg_proc p JOIN n ON n.oid = pronamespace LEFT JOIN pg_init_privs ON objoid = p.oid AND classoid = 'pg_proc'::regclass
+                WHERE p.oid >= 16384 OR proowner <> 10 OR proacl::text IS DISTINCT FROM initprivs::text
             UNION ALL SELECT format('collation %I.%I', nspname, collname), c.oid::text FROM pg_collation c JOIN n ON n.oid = collnamespace
             UNION ALL SELECT format('operator %I.%s', nspname, oprname), o.oid::text FROM pg_operator o JOIN n ON n.oid = oprnamespace
             UNION ALL SELECT format('extension %I', extname), extnamespace::text FROM pg_extension
