@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.internal.replication.SchemaOutline;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -95,6 +97,45 @@ final class ExtensionFunctionsTest {
                                         .contains("cluster version 6"),
                         tag -> assertThat(tag).isEqualTo("REVOKE"));
         assertThat(last(session, STATE)).isEqualTo("s|NULL");
+    }
+
+    /// Release 0.5.0 showed these functions in `pg_catalog`, so the outlines that it stored lack them.
+    @Test
+    void aStandbysOutlineHasOnlyTheFunctionsWithOtherPrivileges() {
+        Statements.run(
+                session,
+                "CREATE EXTENSION pg_stat_statements; CREATE FUNCTION own() RETURNS int RETURN 1");
+        String names =
+                "SELECT string_agg(name, ' ' ORDER BY name) FROM (%s) o (name, part) WHERE name LIKE 'public.%%'"
+                        .formatted(SchemaOutline.query("'none'"));
+        assertThat(last(session, names)).isEqualTo("public.own");
+        Statements.run(session, CHANGE);
+        assertThat(last(session, names)).isEqualTo("public.own public.unaccent");
+    }
+
+    @Test
+    void aDefinitionHasNoNewAlgorithmOfPgcryptoBeforeClusterVersion6() {
+        node.setClusterVersion(5);
+        Statements.run(session, "CREATE EXTENSION pgcrypto; CREATE TABLE secret (a text, b text)");
+        Statements.run(
+                session,
+                """
+                CREATE VIEW old AS SELECT digest(a, 'SHA256'), hmac(a, '_', b), crypt('_', '$1$a'), gen_salt('bf') FROM secret;
+                SELECT digest('', 'sha3-256')
+                """);
+        List<String> definitions =
+                List.of(
+                        "CREATE INDEX ON secret (digest(a, 'SHA3-256'))",
+                        "ALTER TABLE secret ADD CHECK (hmac(a::bytea, 'k', 'sha-1'::text) <> '')",
+                        "ALTER TABLE secret ALTER b SET DEFAULT gen_salt('sha512crypt', 5000)",
+                        "CREATE VIEW new AS SELECT crypt(a, '$5$salt') FROM secret");
+        assertThat(definitions)
+                .allSatisfy(sql ->
+                        assertThat(Statements.answer(session, sql).getFirst())
+                                .startsWith("ERROR 0A000")
+                                .endsWith("needs cluster version 6"));
+        node.setClusterVersion(6);
+        definitions.forEach(sql -> Statements.run(session, sql));
     }
 
     private Session open(String database) {

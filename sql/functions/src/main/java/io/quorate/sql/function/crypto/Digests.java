@@ -16,6 +16,7 @@ import org.bouncycastle.crypto.digests.SM3Digest;
 import org.bouncycastle.crypto.macs.HMac;
 import org.bouncycastle.crypto.params.KeyParameter;
 import org.bouncycastle.util.Strings;
+import org.jspecify.annotations.Nullable;
 
 /// The digest algorithms, by OpenSSL's names.
 final class Digests {
@@ -24,6 +25,15 @@ final class Digests {
     /// Throws 22023 for an unknown name.
     static Digest named(String written) {
         String name = Strings.toLowerCase(written);
+        Digest digest = find(name);
+        if (digest == null) {
+            throw CryptoFailure.cannotUse(name, "No such hash algorithm");
+        }
+        return digest;
+    }
+
+    /// @param name in lower case
+    static @Nullable Digest find(String name) {
         return switch (name) {
             case "md5" -> new MD5Digest();
             case "sha1", "sha-1" -> new SHA1Digest();
@@ -41,7 +51,7 @@ final class Digests {
             case "blake2b512", "blake2b-512" -> new Blake2bDigest(512);
             case "blake2s256", "blake2s-256" -> new Blake2sDigest(256);
             case "sm3" -> new SM3Digest();
-            default -> throw CryptoFailure.cannotUse(name, "No such hash algorithm");
+            default -> null;
         };
     }
 
