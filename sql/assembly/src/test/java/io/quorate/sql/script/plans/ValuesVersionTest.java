@@ -142,6 +142,51 @@ final class ValuesVersionTest {
     }
 
     @Test
+    void resultsOfAnotherSessionsSettingsAreNotReplacedUnasked() {
+        run(
+                """
+                CREATE FUNCTION local_day(timestamptz) RETURNS date IMMUTABLE LANGUAGE plpgsql
+                    AS 'BEGIN RETURN $1::date; END';
+                SET timezone = 'Asia/Tokyo'
+                """);
+        Session owner = open("postgres");
+        for (String table :
+                List.of(
+                        "t (at timestamptz, day date GENERATED ALWAYS AS (local_day(at)) STORED)",
+                        "t (at timestamptz); CREATE INDEX ON t (local_day(at))")) {
+            run("CREATE TABLE " + table + "; INSERT INTO t VALUES ('2024-01-01 23:00+00')");
+            assertThat(all(owner, TO_18)).as(table).contains("keeps the values of PostgreSQL 15");
+            run("ADMIN CHECK TABLE t");
+            run(TO_18);
+            assertThat(last(session, "ADMIN CHECK TABLE t; " + VALUES)).isEqualTo("18");
+            run("DROP TABLE t; " + TO_15);
+        }
+    }
+
+    @Test
+    void anyErrorOfAFunctionKeepsTheValuesAlsoInTemporaryTables() {
+        run(
+                """
+                CREATE FUNCTION tiny(n numeric) RETURNS bool IMMUTABLE LANGUAGE plpgsql
+                    AS 'BEGIN CASE n ^ 20 WHEN 0 THEN RETURN true; END CASE; END';
+                CREATE TEMP TABLE first (n numeric, p numeric GENERATED ALWAYS AS (n ^ 20) STORED);
+                CREATE TEMP TABLE t (n numeric CHECK (tiny(n)));
+                INSERT INTO first VALUES (0.1); INSERT INTO t VALUES (0.1)
+                """);
+        assertThat(all(session, TO_18)).contains("keeps the values of PostgreSQL 15");
+        assertThat(last(session, "SELECT p = n ^ 20 FROM first")).isEqualTo("t");
+    }
+
+    @Test
+    void theCatalogShowsTheVolatilityOfTheVariant() {
+        String volatility =
+                "SELECT provolatile FROM pg_proc WHERE proname = 'date_trunc' AND pronargs = 3";
+        assertThat(last(session, volatility)).isEqualTo("s");
+        run(TO_18);
+        assertThat(last(session, volatility)).isEqualTo("i");
+    }
+
+    @Test
     void aDatabaseOfAnEarlierReleaseKeepsItsStemsUntilItsOwnerDecides() {
         node.setClusterVersion(5);
         assertThat(all(session, TO_18)).contains("cluster version 6");

@@ -22,6 +22,10 @@ public record RevisedCalls(Schema schema) {
         return isRevised(resolved.function()) ? variantOf(resolved) : resolved;
     }
 
+    public SqlFunction of(SqlFunction function) {
+        return isRevised(function) ? Revisions.variant(function) : function;
+    }
+
     public ResolvedOperator of(ResolvedOperator resolved) {
         if (!isRevised(resolved.operator().function())) {
             return resolved;

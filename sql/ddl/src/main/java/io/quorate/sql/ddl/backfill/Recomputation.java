@@ -1,6 +1,8 @@
 package io.quorate.sql.ddl.backfill;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -23,8 +25,10 @@ import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.integrity.IndexComparison;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TextSearchTypes;
+import io.quorate.sql.type.encoding.ValueEncoding;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -61,7 +65,8 @@ public final class Recomputation {
         }
     }
 
-    /// @param source the database in which the tables were filled, as it was then
+    /// @param source the database in which the tables were filled, as it was then; for
+    ///     [#requireReproducible], the database as it is to become
     public Recomputation(DatabaseDescriptor source, DdlSession session) {
         this.session = session;
         changes = session.changes();
@@ -114,13 +119,8 @@ public final class Recomputation {
                         == Collations.codePointClasses(null, live)) {
             return;
         }
-        List<TableDescriptor> tables =
-                oids.stream().map(this::current).filter(each -> !each.isPartitioned()).toList();
-        List<Work> affected =
-                tables.stream().map(this::workIn).filter(work -> !work.isEmpty()).toList();
-        affected.forEach(work -> requireRecomputable(work, live));
-        changes.lock(DdlLock.ALTER, affected.stream().map(Work::table).toList());
-        for (Work work : affected) {
+        List<TableDescriptor> tables = withRows(oids);
+        for (Work work : lockAffected(tables)) {
             session.actAs(Acls.owner(live, work.table().oid()), () -> carryOut(work));
         }
         for (String column : columnsWithStems(tables, from, to)) {
@@ -129,6 +129,98 @@ public final class Recomputation {
                     "column %s may hold the stems of POSTGRES_VALUES %d, which searches can miss until you compute them again"
                             .formatted(column, from.major()));
         }
+    }
+
+    /// Locks the tables that the change would affect. Throws 55000 if one has
+    /// stored results that this session would not compute even without the change. A function that is
+    /// wrongly declared IMMUTABLE has then read other settings, which only the application knows.
+    ///
+    /// @param oids of tables in the session's database
+    public void requireReproducible(Collection<Long> oids) {
+        for (Work work : lockAffected(withRows(oids))) {
+            TableDescriptor table = current(work.table().oid());
+            session.actAs(
+                    Acls.owner(changes.known(), table.oid()),
+                    () -> {
+                        if (!work.storedColumns().isEmpty()) {
+                            requireSameColumns(table);
+                        }
+                        work.indexes().forEach(index -> requireSameEntries(table, index));
+                    });
+        }
+    }
+
+    private void requireSameColumns(TableDescriptor table) {
+        TableDescriptor plain =
+                table.withSecondary(List.of()).withoutUnusedColumns().withChecks(List.of());
+        UnaryOperator<@Nullable Object[]> computation = session.conversion(table, plain, Map.of());
+        Backfill.forEachRow(
+                table,
+                changes,
+                row -> {
+                    ByteSlice stored = generatedValues(table, row);
+                    if (!stored.equals(generatedValues(plain, computation.apply(row)))) {
+                        throw otherResults("a generated column of " + session.described(table));
+                    }
+                });
+    }
+
+    private static ByteSlice generatedValues(TableDescriptor table, @Nullable Object[] row) {
+        ByteWriter out = new ByteWriter(32);
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            if (column.isGenerated()) {
+                Object value = row[table.positionOf(column.id())];
+                out.putBoolean(value != null);
+                if (value != null) {
+                    ValueEncoding.encode(column.type(), value, out);
+                }
+            }
+        }
+        return out.intoSlice();
+    }
+
+    /// An index of built-in functions alone is not read, because a rebuild cannot make it worse.
+    private void requireSameEntries(TableDescriptor table, IndexDescriptor index) {
+        TableDescriptor alone = table.withSecondary(List.of(index)).withoutUnusedColumns();
+        if (alone.columns().stream().noneMatch(each -> isHiddenCall(each, table))) {
+            return;
+        }
+        IndexComparison found =
+                IndexComparison.of(
+                        alone,
+                        index,
+                        session.hiddenColumns(alone),
+                        changes.transaction().statement(),
+                        changes.known());
+        if (found instanceof IndexComparison.DifferingRow) {
+            throw otherResults("index \"" + index.name() + "\"");
+        }
+    }
+
+    private boolean isHiddenCall(ColumnDescriptor column, TableDescriptor table) {
+        String sql = column.defaultSql();
+        return column.isHidden()
+                && sql != null
+                && !UnboundText.isMarked(sql)
+                && Exprs.callsRoutine(session.definitions().bindKey(sql, table).value());
+    }
+
+    private static QuorateException otherResults(String object) {
+        return new QuorateException(
+                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                object + " holds other results than this session computes");
+    }
+
+    private List<TableDescriptor> withRows(Collection<Long> oids) {
+        return oids.stream().map(this::current).filter(each -> !each.isPartitioned()).toList();
+    }
+
+    private List<Work> lockAffected(List<TableDescriptor> tables) {
+        List<Work> affected =
+                tables.stream().map(this::workIn).filter(work -> !work.isEmpty()).toList();
+        affected.forEach(work -> requireRecomputable(work, changes.known()));
+        changes.lock(DdlLock.ALTER, affected.stream().map(Work::table).toList());
+        return affected;
     }
 
     private Work workIn(TableDescriptor table) {

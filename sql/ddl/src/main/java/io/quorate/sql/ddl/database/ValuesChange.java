@@ -3,14 +3,17 @@ package io.quorate.sql.ddl.database;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.ddl.backfill.Recomputation;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.TemporaryObjects;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /// Changes the [ValuesVersion] of a database.
 ///
@@ -20,8 +23,9 @@ import java.util.Set;
 ///
 /// @param oid of the database, which need not be the session's
 record ValuesChange(long oid, DdlSession session) {
-    /// The classes of SQLSTATE that blame definitions or rows, and not the transaction or the cluster.
-    private static final Set<String> DATA_ERRORS = Set.of("0A", "22", "23", "2F", "42", "54", "P0");
+    /// The classes of SQLSTATE that blame the transaction or the cluster. A user's function may raise any other.
+    private static final Set<String> FATAL_CLASSES =
+            Set.of("08", "25", "40", "53", "57", "58", "72", "XX");
 
     /// Gives the database the values of the version that it presents, if no data stands in the way.
     /// Otherwise it keeps its values and says so: changing only the presented version has always worked.
@@ -45,16 +49,29 @@ record ValuesChange(long oid, DdlSession session) {
             return;
         }
         SchemaTransaction.Mark mark = changes.mark();
+        TemporaryObjects.State temporary = changes.temporary().mark();
         try {
+            onAllTables(database().with(to), Recomputation::requireReproducible);
             set(to);
         } catch (QuorateException failure) {
-            if (failure.code() != ErrorCode.OBJECT_IN_USE
-                    && !DATA_ERRORS.contains(failure.sqlState().substring(0, 2))) {
+            if (!isObstacle(failure)) {
                 throw failure;
             }
             changes.rollbackTo(mark);
-            session.warn("01000", kept("with others " + failure.message(), to));
+            changes.temporary().rollbackTo(temporary);
+            session.warn("01000", kept("their change failed: " + failure.message(), to));
         }
+    }
+
+    /// Whether the statement can go on after this failure to change the values.
+    private boolean isObstacle(QuorateException failure) {
+        if (Restart.of(failure) != null) {
+            return false;
+        }
+        // A transaction that keeps its snapshot cannot compute the rows that were written since.
+        return failure.code() == ErrorCode.SERIALIZATION_FAILURE
+                ? session.changes().keepsSnapshot()
+                : !FATAL_CLASSES.contains(failure.sqlState().substring(0, 2));
     }
 
     /// Throws what the rows violate under these values.
@@ -66,11 +83,16 @@ record ValuesChange(long oid, DdlSession session) {
 
     /// Recomputes all tables, whose data was computed in a database with this descriptor.
     void recomputeFrom(DatabaseDescriptor source) {
+        onAllTables(source, Recomputation::run);
+    }
+
+    private void onAllTables(DatabaseDescriptor other, BiConsumer<Recomputation, List<Long>> step) {
         SchemaTransaction changes = session.changes();
         Runnable work =
                 () ->
-                        new Recomputation(source, session)
-                                .run(List.copyOf(changes.known().objects().tables().keySet()));
+                        step.accept(
+                                new Recomputation(other, session),
+                                List.copyOf(changes.known().objects().tables().keySet()));
         if (oid == changes.temporary().database()) {
             work.run();
         } else {

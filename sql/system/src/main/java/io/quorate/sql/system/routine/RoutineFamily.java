@@ -2,6 +2,7 @@ package io.quorate.sql.system.routine;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
+import io.quorate.sql.bind.scope.RevisedCalls;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.builtin.ExtensionFunction;
@@ -53,6 +54,7 @@ public final class RoutineFamily {
     }
 
     private void routines(Schema schema, RowSet rows) {
+        RevisedCalls revised = new RevisedCalls(schema);
         for (Routine routine : installed(schema)) {
             List<Long> arguments = new ArrayList<>();
             routine.argumentTypes().forEach(type -> arguments.add((long) type.oid()));
@@ -71,7 +73,9 @@ public final class RoutineFamily {
                             .set("proisstrict", function.strict())
                             .set("proretset", function.returnsSet())
                             .set("prorows", (Object) (function.returnsSet() ? 1000f : 0f))
-                            .set("provolatile", String.valueOf(function.volatility().code()));
+                            .set(
+                                    "provolatile",
+                                    String.valueOf(revised.of(function).volatility().code()));
                 }
                 case AggregateFunction _ -> row.set("prokind", "a").set("provolatile", "i");
                 case WindowFunction _ -> row.set("prokind", "w").set("provolatile", "i");
