@@ -37,7 +37,7 @@ export function lockName({kind, relation, key}) {
 // The tables that a plan reads whole in order to filter them.
 function filteredScans(plan) {
   return (plan ?? '').split(/^\s*->/m).filter(node => node.includes('Filter: '))
-    .flatMap(node => node.match(/Seq Scan on (.+?)(  |$)/m)?.[1] ?? []);
+    .flatMap(node => node.match(/Seq Scan on (.+?)( {2}|$)/m)?.[1] ?? []);
 }
 
 // The first in a queue waits for the holder alone. If that took as long as this run's wait, the holder is to blame.

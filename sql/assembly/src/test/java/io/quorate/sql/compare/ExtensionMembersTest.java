@@ -116,7 +116,7 @@ final class ExtensionMembersTest {
         assertThat(server.apply("BEGIN; CREATE EXTENSION IF NOT EXISTS \"" + extension + "\""))
                 .endsWith("CREATE EXTENSION");
         Set<String> objects = objects(server);
-        server.apply("ROLLBACK");
+        var _ = server.apply("ROLLBACK");
         return objects;
     }
 
