@@ -132,6 +132,38 @@ final class WholeCatalogTest {
                 });
     }
 
+    @Test
+    void aGrantOnAllSystemRelationsSkipsThoseThatTheRoleCannotGrant() {
+        Statements.run(session, "CREATE ROLE owner; CREATE ROLE reader");
+        Statements.run(session, "GRANT SELECT ON pg_config TO owner WITH GRANT OPTION");
+        Statements.run(session, "SET ROLE owner");
+        String all = "SELECT ON ALL TABLES IN SCHEMA pg_catalog, information_schema";
+        String query =
+                "SELECT relname FROM pg_class WHERE array_to_string(relacl, ' ') LIKE '%reader=%'";
+        assertThat(Statements.answer(session, "GRANT " + all + " TO reader"))
+                .containsExactly("GRANT");
+        assertThat(rows(query)).containsExactly("pg_config");
+        assertThat(Statements.answer(session, "REVOKE " + all + " FROM reader"))
+                .containsExactly("REVOKE");
+        assertThat(rows(query)).isEmpty();
+    }
+
+    @Test
+    void aNumberIsComparedWithTheNumbersOfAnArrayOfVectors() {
+        Statements.run(session, "CREATE TABLE t (a int, b int, c int, PRIMARY KEY (a, c))");
+        Statements.run(
+                session,
+                """
+                CREATE VIEW keys AS SELECT attname FROM pg_index JOIN pg_attribute
+                ON attrelid = indrelid AND attnum = ANY (ARRAY[indkey]) WHERE indrelid = 't'::regclass
+                """);
+        assertThat(rows("SELECT * FROM keys ORDER BY 1")).containsExactly("a", "c");
+        assertThat(
+                        rows(
+                                "SELECT '1 3' = ANY (ARRAY[indkey]), indkey = ANY (ARRAY[indkey]) FROM pg_index"))
+                .containsExactly("t|t");
+    }
+
     private List<String> rows(String query) {
         List<String> answer = Statements.answer(session, query);
         return answer.subList(1, answer.size());

@@ -440,11 +440,29 @@ final class ConditionBinder {
         return taken.getFirst().sameTypeAs(taken.getLast()) ? left.type() : taken.getLast();
     }
 
+    /// Makes `attnum = ANY (ARRAY[indkey])` compare with the numbers of the vectors. Queries and views
+    /// of release 0.5.0 rely on that.
+    private static Expr stackVectors(Expr left, Expr array) {
+        if (array instanceof Expr.ArrayOf(List<Expr> values, SqlType type)
+                && !left.type().isArray()
+                && !Coercer.isUnknown(left)
+                && !values.isEmpty()) {
+            SqlType element = values.getFirst().type();
+            if (element.kind() == TypeKind.VECTOR && element.arrayOid() == type.oid()) {
+                return new Expr.ArrayOf(values, element);
+            }
+        }
+        return array;
+    }
+
     private Expr quantifiedArray(Condition.QuantifiedArray quantified) {
         int position = quantified.position();
 
         Expr left = expressions.bind(quantified.left());
-        Expr array = RowKeyOperands.quantified(left, expressions.bind(quantified.array()));
+        Expr array =
+                stackVectors(
+                        left,
+                        RowKeyOperands.quantified(left, expressions.bind(quantified.array())));
         DeclaredType declared = expressions.binding().declaredType(quantified.array());
         long domain =
                 Coercer.isUnknown(array)

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -151,11 +152,14 @@ final class GrantTargets {
             if (kind == Kind.FUNCTION && statement.kind() != ObjectKind.PROCEDURE) {
                 objects.addAll(extensionFunctions(statement, name.last(), session));
             }
-            // Release 0.5.0 accepts the statement, and leaves the system relations out.
+            // Release 0.5.0 accepts the statement from every role, and leaves the system relations
+            // out. So those that the role cannot grant are skipped.
             if (kind == Kind.TABLE && session.changes().allows(ClusterFeature.SYSTEM_GRANTS)) {
                 schema.systemViews().stream()
                         .filter(view -> view.takesGrants() && view.schema().equals(name.last()))
-                        .forEach(view -> objects.add(Securable.of(view)));
+                        .map(Securable::of)
+                        .filter(view -> mayGrantAny(session.principal(), view))
+                        .forEach(objects::add);
             }
         }
         return objects;
@@ -189,6 +193,11 @@ final class GrantTargets {
             }
         }
         return changeable;
+    }
+
+    private static boolean mayGrantAny(Principal principal, Securable object) {
+        return object.kind().rights().stream()
+                .anyMatch(right -> principal.mayGrant(right, object, 0));
     }
 
     /// An object that has an owner, which a temporary one has not.

@@ -7,7 +7,6 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,9 +20,9 @@ final class Composites {
     static Evaluator array(Expr.ArrayOf expr, Evaluator[] children) {
         SqlType elementType =
                 Check.present(expr.type().element(), "the type of ARRAY[…] is an array");
-        boolean nested =
-                !expr.children().isEmpty()
-                        && expr.children().getFirst().type().kind() == TypeKind.ARRAY;
+        SqlType first = expr.children().isEmpty() ? elementType : expr.children().getFirst().type();
+        // An oidvector is an array, and can also be the element of one.
+        boolean nested = first.isArray() && !first.sameTypeAs(elementType);
         return (frame, row) -> {
             @Nullable Object[] values = Evaluator.all(children, frame, row);
             return nested ? ofArrays(elementType, values) : SqlArray.of(elementType, values);
