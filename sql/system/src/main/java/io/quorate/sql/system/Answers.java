@@ -148,6 +148,12 @@ record Answers(CatalogNames names, Definitions definitions) {
                                     oid(arguments),
                                     number(arguments, 1),
                                     (int) number(arguments, 2));
+            case "pg_describe_object" ->
+                    new ObjectIdentities(names)
+                            .describe(
+                                    oid(arguments),
+                                    number(arguments, 1),
+                                    (int) number(arguments, 2));
             case "pg_tablespace_location" -> "";
             case "pg_available_extensions" ->
                     Arrays.stream(AvailableExtension.values()).map(Answers::available).iterator();

@@ -46,6 +46,7 @@ public final class CatalogCalls {
                     "has_tablespace_privilege",
                     "has_type_privilege",
                     "pg_has_role",
+                    "pg_describe_object",
                     "pg_identify_object",
                     "row_security_active",
                     "pg_my_temp_schema",

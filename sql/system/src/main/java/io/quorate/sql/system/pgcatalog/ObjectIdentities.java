@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
@@ -36,7 +37,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_identify_object`, for the catalogs that `pg_depend` and `pg_description` refer to.
+/// `pg_identify_object` and `pg_describe_object`, for the catalogs that `pg_depend` and `pg_description` refer to.
 public final class ObjectIdentities {
     private static final List<String> NO_PATH = List.of();
 
@@ -45,8 +46,22 @@ public final class ObjectIdentities {
     private final Schema schema;
 
     /// All but the type are null if the object does not exist. Schema and name are unquoted.
+    ///
+    /// @param part null for an object that no other one contains
     private record Identity(
-            String type, @Nullable String schema, @Nullable String name, @Nullable String text) {
+            String type,
+            @Nullable String schema,
+            @Nullable String name,
+            @Nullable String text,
+            @Nullable Part part) {
+        Identity(
+                String type,
+                @Nullable String schema,
+                @Nullable String name,
+                @Nullable String text) {
+            this(type, schema, name, text, null);
+        }
+
         static Identity missing(String type) {
             return new Identity(type, null, null, null);
         }
@@ -63,9 +78,15 @@ public final class ObjectIdentities {
                     null,
                     Identifiers.quote(name)
                             + " on "
-                            + qualified(relation.schema(), relation.name()));
+                            + qualified(relation.schema(), relation.name()),
+                    new Part(type.replace("table ", "") + " " + name + " on ", relation.oid(), 0));
         }
     }
+
+    /// The description of a part: some words, and then the relation or column that has it.
+    ///
+    /// @param relation 0 if nothing follows the words
+    private record Part(String words, long relation, int column) {}
 
     public ObjectIdentities(CatalogNames names) {
         this.names = names;
@@ -75,34 +96,83 @@ public final class ObjectIdentities {
 
     /// A record of type, schema, name and identity.
     public List<TypedDatum> identify(long catalog, long oid, int column) {
-        Identity found =
-                switch ((int) catalog) {
-                    case (int) CommentTarget.RELATION -> relation(oid, column);
-                    case (int) CommentTarget.TYPE -> type(oid);
-                    case (int) CommentTarget.ROUTINE -> routine(oid);
-                    case (int) CommentTarget.OPERATOR -> operator(oid);
-                    case (int) CommentTarget.CAST -> cast(oid);
-                    case (int) CommentTarget.CONSTRAINT -> constraint(oid);
-                    case (int) CommentTarget.TRIGGER -> trigger(oid);
-                    case (int) CommentTarget.POLICY -> policy(oid);
-                    case (int) CommentTarget.COLLATION ->
-                            of(CatalogKind.COLLATION, Collations.byOid(oid, schema));
-                    case (int) Oids.PG_ATTRDEF -> columnDefault(oid);
-                    case (int) Oids.PG_REWRITE -> rule(schema.relation(oid));
-                    case (int) CommentTarget.NAMESPACE ->
-                            Identity.unqualified("schema", Oids.schemaName(schema, oid));
-
-                    case (int) CommentTarget.DATABASE ->
-                            of(CatalogKind.DATABASE, schema.catalog().database(oid));
-                    case (int) CommentTarget.ROLE ->
-                            Identity.unqualified("role", names.roleName(oid));
-                    default -> other(catalog, oid);
-                };
+        Identity found = find(catalog, oid, column);
         return List.of(
                 new TypedDatum(SqlType.TEXT, found.type()),
                 new TypedDatum(SqlType.TEXT, quoted(found.schema())),
                 new TypedDatum(SqlType.TEXT, quoted(found.name())),
                 new TypedDatum(SqlType.TEXT, found.text()));
+    }
+
+    /// Returns a text such as `column n of table t`, or null if the object does not exist.
+    public @Nullable String describe(long catalog, long oid, int column) {
+        Identity found = find(catalog, oid, column);
+        if (found.text() == null) {
+            return null;
+        }
+        Part part = found.part();
+        if (part != null) {
+            return part.relation() == 0
+                    ? part.words()
+                    : part.words()
+                            + describe(CommentTarget.RELATION, part.relation(), part.column());
+        }
+        if (catalog == CommentTarget.CAST && schema.object(oid) instanceof CastDescriptor cast) {
+            return "cast from "
+                    + names.nameOf(SqlType.REGTYPE, cast.source())
+                    + " to "
+                    + names.nameOf(SqlType.REGTYPE, cast.target());
+        }
+        return switch ((int) catalog) {
+            case (int) CommentTarget.RELATION ->
+                    column == 0
+                            ? found.type() + " " + names.relationName(oid)
+                            : "column "
+                                    + columnName(oid, column)
+                                    + " of "
+                                    + describe(catalog, oid, 0);
+            case (int) CommentTarget.TYPE -> "type " + names.nameOf(SqlType.REGTYPE, oid);
+            case (int) CommentTarget.ROUTINE ->
+                    "function " + names.nameOf(SqlType.REGPROCEDURE, oid);
+            case (int) CommentTarget.OPERATOR ->
+                    "operator " + names.nameOf(SqlType.REGOPERATOR, oid);
+            default -> found.type() + " " + shownName(found);
+        };
+    }
+
+    /// Returns the name, with its schema unless that is searched.
+    private @Nullable String shownName(Identity found) {
+        String namespace = found.schema();
+        if (namespace == null) {
+            return found.name();
+        }
+        return namespace.equals(Schema.PG_CATALOG) || names.searchPath().contains(namespace)
+                ? quoted(found.name())
+                : found.text();
+    }
+
+    private Identity find(long catalog, long oid, int column) {
+        return switch ((int) catalog) {
+            case (int) CommentTarget.RELATION -> relation(oid, column);
+            case (int) CommentTarget.TYPE -> type(oid);
+            case (int) CommentTarget.ROUTINE -> routine(oid);
+            case (int) CommentTarget.OPERATOR -> operator(oid);
+            case (int) CommentTarget.CAST -> cast(oid);
+            case (int) CommentTarget.CONSTRAINT -> constraint(oid);
+            case (int) CommentTarget.TRIGGER -> trigger(oid);
+            case (int) CommentTarget.POLICY -> policy(oid);
+            case (int) CommentTarget.COLLATION ->
+                    of(CatalogKind.COLLATION, Collations.byOid(oid, schema));
+            case (int) Oids.PG_ATTRDEF -> columnDefault(oid);
+            case (int) Oids.PG_REWRITE -> rule(schema.relation(oid));
+            case (int) CommentTarget.NAMESPACE ->
+                    Identity.unqualified("schema", Oids.schemaName(schema, oid));
+
+            case (int) CommentTarget.DATABASE ->
+                    of(CatalogKind.DATABASE, schema.catalog().database(oid));
+            case (int) CommentTarget.ROLE -> Identity.unqualified("role", names.roleName(oid));
+            default -> other(catalog, oid);
+        };
     }
 
     private Identity other(long catalog, long oid) {
@@ -162,7 +232,7 @@ public final class ObjectIdentities {
                                         ? relation.kind()
                                         : schema.typeWithPart(oid) != null
                                                 ? "composite type"
-                                                : "view";
+                                                : isSystemTable(oid) ? "table" : "view";
         String text = qualified(named.schema(), named.name());
         if (column == 0) {
             return new Identity(type, named.schema(), named.name(), text);
@@ -175,6 +245,11 @@ public final class ObjectIdentities {
                         named.schema(),
                         named.name(),
                         text + "." + Identifiers.quote(name));
+    }
+
+    private boolean isSystemTable(long oid) {
+        SystemView view = schema.systemView(oid);
+        return view != null && view.traits().isTable();
     }
 
     private @Nullable String columnName(long oid, int number) {
@@ -316,7 +391,8 @@ public final class ObjectIdentities {
                             null,
                             Identifiers.quote(each.name())
                                     + " on "
-                                    + qualified(domain.schema(), domain.name()));
+                                    + qualified(domain.schema(), domain.name()),
+                            new Part("constraint " + each.name(), 0, 0));
                 }
             }
         }
@@ -358,7 +434,8 @@ public final class ObjectIdentities {
                             "default value",
                             null,
                             null,
-                            "for " + relation(table.oid(), column.id()).text());
+                            "for " + relation(table.oid(), column.id()).text(),
+                            new Part("default value for ", table.oid(), column.id()));
                 }
             }
         }
