@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.nearest;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -11,7 +12,9 @@ import io.quorate.sql.row.VectorKeys;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -101,30 +104,56 @@ public final class CandidateSearch {
         }
         Ranking ranking = new Ranking(count);
         ranking.offerAll(unpartitioned);
-        List<Partition> uncached = new ArrayList<>();
-        double probesLeft = effort.probes(depth);
+        List<Partition> probed = probed(depth, count);
+        for (int ranked = 0; ranked < probed.size(); ) {
+            ranked += rankBatch(probed.subList(ranked, probed.size()), ranking);
+        }
+        List<ByteSlice> references = ranking.references();
+        return new Candidates(references, references.size() < count, ranking.limit());
+    }
+
+    private List<Partition> probed(double depth, int candidates) {
+        double probes = effort.probes(depth);
         double postingsLeft =
-                Math.max(effort.postings(depth, postings), POSTINGS_PER_CANDIDATE_MIN * count);
-        for (int i = 0; i < nearestFirst.size() && (probesLeft > 0 || postingsLeft > 0); i++) {
-            Cancellation.step();
-            Partition partition = nearestFirst.get(i);
+                Math.max(effort.postings(depth, postings), POSTINGS_PER_CANDIDATE_MIN * candidates);
+        int count = 0;
+        while (count < nearestFirst.size() && (count < probes || postingsLeft > 0)) {
+            postingsLeft -= nearestFirst.get(count++).size();
+        }
+        return nearestFirst.subList(0, count);
+    }
+
+    /// Ranks as many of the first partitions as need at most one batch of reads, and returns their
+    /// number. It keeps their order whichever are cached, because ties and pruning make the
+    /// candidates depend on that order, and all pages of a search need the same candidates.
+    private int rankBatch(List<Partition> partitions, Ranking ranking) {
+        Map<Long, PostingBlock> blocks = new HashMap<>();
+        List<Partition> uncached = new ArrayList<>();
+        long bytes = 0;
+        for (Partition partition : partitions) {
             PostingBlock block = cache.postings(stored.keys(), partition);
-            if (block == null) {
-                uncached.add(partition);
-            } else {
-                block.rank(space, rotatedQuery, partition.centroid(), ranking);
+            if (block != null) {
+                blocks.put(partition.id(), block);
+                continue;
             }
-            probesLeft--;
-            postingsLeft -= partition.size();
+            bytes += stored.storedBytes(partition);
+            if (bytes > StoredIndex.BATCH_BYTES && !uncached.isEmpty()) {
+                break;
+            }
+            uncached.add(partition);
         }
         stored.readPostings(
                 uncached,
                 (partition, block) -> {
                     cache.put(stored.keys(), partition, block);
-                    block.rank(space, rotatedQuery, partition.centroid(), ranking);
+                    blocks.put(partition.id(), block);
                 });
-        List<ByteSlice> references = ranking.references();
-        return new Candidates(references, references.size() < count, ranking.limit());
+        for (Partition partition : partitions.subList(0, blocks.size())) {
+            Cancellation.step();
+            Check.present(blocks.get(partition.id()), "the postings were cached or read")
+                    .rank(space, rotatedQuery, partition.centroid(), ranking);
+        }
+        return blocks.size();
     }
 
     /// Whether a row is a candidate only because of a vector that it no longer has.

@@ -38,7 +38,7 @@ record StoredIndex(StatementAccess statement, VectorKeys keys, VectorSpace space
     /// What one reply of a region and one call of `scan` hold for certain.
     private static final long REQUEST_BYTES = 768 << 10;
 
-    private static final long BATCH_BYTES = Transaction.SCAN_EACH_BYTES_MAX * 7 / 8;
+    static final long BATCH_BYTES = Transaction.SCAN_EACH_BYTES_MAX * 7 / 8;
 
     /// An estimate of a posting without its planes.
     private static final int POSTING_BYTES = 48;
@@ -168,7 +168,7 @@ record StoredIndex(StatementAccess statement, VectorKeys keys, VectorSpace space
         }
     }
 
-    private long storedBytes(Partition partition) {
+    long storedBytes(Partition partition) {
         return partition.size() * (POSTING_BYTES + (long) Long.BYTES * Code.words(space.width()));
     }
 
