@@ -124,6 +124,24 @@ final class VectorIndexTest {
     }
 
     @Test
+    void aConditionThatPassesNullFindsTheRowsWithoutAVector() {
+        t.run("INSERT INTO t VALUES (1000, 0, NULL), (1001, 0, '[1,2,3]')");
+        for (String condition : List.of("coalesce(%s, 0) < 1", "(%s < 1) IS NOT FALSE")) {
+            String filter = condition.formatted("v <-> '[1,2,3]'");
+            assertExact("SELECT id FROM t WHERE " + filter + NEAREST + 3, 2);
+        }
+    }
+
+    @Test
+    void aJoinedRowIsComputedOnce() {
+        t.run("CREATE SEQUENCE s");
+        for (String value : List.of("random()", "nextval('s')", "(SELECT random())")) {
+            assertThat(t.answer("SELECT count(DISTINCT r) FROM t, (SELECT " + value + " r) q"))
+                    .endsWith("\n1");
+        }
+    }
+
+    @Test
     void aZeroVectorPassesNoLeastSimilarity() {
         t.run(
                 """

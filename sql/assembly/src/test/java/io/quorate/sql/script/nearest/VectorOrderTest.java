@@ -77,6 +77,56 @@ final class VectorOrderTest {
     }
 
     @Test
+    void aJoinThatIsShorterThanItsLimitHasAllRows() {
+        t.run("CREATE TABLE wanted (id int PRIMARY KEY)");
+        t.run(
+                "INSERT INTO wanted SELECT id FROM t; ANALYZE wanted; DELETE FROM wanted WHERE id > 200");
+        t.run("SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_sort = off");
+        for (String distance : distances) {
+            for (String keys : List.of(distance, distance + ", id")) {
+                for (String from :
+                        List.of(
+                                "t JOIN wanted USING (id)",
+                                "t WHERE EXISTS (SELECT FROM wanted w WHERE w.id = t.id)")) {
+                    String query = "SELECT id FROM " + from + " ORDER BY " + keys + " LIMIT 210";
+                    assertThat(t.search(query)).as(query).hasSize(200).isEqualTo(t.exact(query));
+                }
+            }
+        }
+        t.run("RESET enable_hashjoin; RESET enable_mergejoin; RESET enable_sort");
+    }
+
+    @Test
+    void unevenPartitionsThatAreShorterThanTheLimitGiveAllRows() {
+        t.run(
+                """
+                CREATE TABLE p (LIKE t) PARTITION BY LIST (id); CREATE TABLE most PARTITION OF p DEFAULT;
+                CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1); CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2);
+                INSERT INTO p TABLE t; CREATE INDEX ON p USING hnsw (v vector_l2_ops); ANALYZE p
+                """);
+        for (String distance : distances) {
+            String query =
+                    "SELECT id FROM p WHERE kind / 50 <> (SELECT 1) ORDER BY %s LIMIT 760"
+                            .formatted(distance);
+            assertThat(t.search(query)).as(query).hasSize(750).isEqualTo(t.exact(query));
+        }
+    }
+
+    @Test
+    void equalVectorsHaveOneOrderWhateverIsCached() {
+        try (VectorTable equal = new VectorTable(new LoneNode(), 3)) {
+            equal.run("INSERT INTO t SELECT n, 0, '[1,2,3]' FROM generate_series(1, 700) n");
+            equal.run("CREATE INDEX ON t USING hnsw (v vector_l2_ops)");
+            String query = "SELECT id FROM t ORDER BY v <-> '[1,2,3]' LIMIT 10";
+            // The partition that supplies the first rows changes, and the others stay cached.
+            equal.run("DELETE FROM t WHERE id = " + equal.search(query).getFirst());
+            equal.run("VACUUM t");
+            List<String> partlyCached = equal.search(query);
+            assertThat(equal.search(query)).isEqualTo(partlyCached);
+        }
+    }
+
+    @Test
     void aLimitIsFilledIfTheTableHasEnoughRows() {
         for (String distance : distances) {
             assertThat(t.search("SELECT id FROM t ORDER BY " + distance + " LIMIT " + ROWS))

@@ -57,7 +57,9 @@ import org.jspecify.annotations.Nullable;
 /// bound it also does that after the index's last row, for the rows that have no distance.
 ///
 /// No row is returned before the expected number is settled. If the scan ends short of that and no
-/// OFFSET is skipped, the result has no other pages, and so includes the late rows.
+/// OFFSET is skipped, the result has no other pages, and so includes the late rows. Below a join
+/// the scan cannot tell whether the result is short. The plan then sorts the result again, and the
+/// late rows follow the last round.
 public final class VectorScanOperator implements Operator {
     /// A round settles this many times its depth. Sorts and windows read a row beyond their LIMIT,
     /// which should not need another round.
@@ -162,7 +164,9 @@ public final class VectorScanOperator implements Operator {
                 return null;
             }
         }
-        return planned.condition();
+        // The index lacks the rows without a vector, so a bound must reject them.
+        Object ofNull = evaluateAhead(planned.condition(), new Object[1], false);
+        return Boolean.TRUE.equals(ofNull) ? null : planned.condition();
     }
 
     /// Evaluates a part of the filter by itself. Another condition may protect that part from an
@@ -309,7 +313,8 @@ public final class VectorScanOperator implements Operator {
         if (state == State.NEEDS_TABLE) {
             timelyRows += addUnseenRows(rows);
         }
-        includesLate = !hasReturned && timelyRows < expectedRows && !frame.hasOffset();
+        boolean isShort = !hasReturned && timelyRows < expectedRows;
+        includesLate = (isShort || nearest.isResorted()) && !frame.hasOffset();
         return rows.sorted();
     }
 

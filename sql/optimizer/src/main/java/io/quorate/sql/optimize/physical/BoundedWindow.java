@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.WindowCall;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.RankBound;
+import io.quorate.sql.optimize.physical.operator.Accuracy;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.physical.operator.PlanOutput;
@@ -49,7 +50,8 @@ record BoundedWindow(FilterRows filter, WindowRows rows, RankBound rank)
     }
 
     private Requirement bounded(Requirement required) {
-        return new Requirement(required.order(), rank.fraction(Metadata.rows(rows.node())), true);
+        return new Requirement(
+                required.order(), rank.fraction(Metadata.rows(rows.node())), Accuracy.APPROXIMATE);
     }
 
     @Override

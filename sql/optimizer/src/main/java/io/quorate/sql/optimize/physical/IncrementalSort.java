@@ -55,7 +55,7 @@ record IncrementalSort(Sort node, SortSpec spec, int presorted, boolean isSearch
                         ? new Requirement(
                                 spec.order().subList(0, presorted),
                                 fraction,
-                                wanted(required).isApproximate())
+                                wanted(required).accuracy())
                         : Requirement.NONE);
     }
 
@@ -115,7 +115,6 @@ record IncrementalSort(Sort node, SortSpec spec, int presorted, boolean isSearch
                         isBounded ? builder.compileOptional(spec.limit()) : null,
                         isBounded ? builder.compileOptional(spec.offset()) : null,
                         below.rows());
-        return new PlanOutput(
-                PresortedLimit.limited(sort, spec, Metadata.rows(node), builder), input.columns());
+        return new PresortedLimit(node, spec, isSearch).finish(sort, input, builder);
     }
 }

@@ -85,7 +85,7 @@ record JoinSides(
                 }
             }
         }
-        return new Requirement(order, outerFraction(required), required.isApproximate())
+        return new Requirement(order, outerFraction(required), required.accuracy())
                 .mapKeys(key -> Exprs.shift(key, -first));
     }
 

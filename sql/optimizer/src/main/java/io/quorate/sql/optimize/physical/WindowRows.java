@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.WindowCall;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.physical.operator.Accuracy;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.physical.operator.PlanOutput;
@@ -63,10 +64,13 @@ record WindowRows(RelNode node, Rel.Window window, Mode mode) implements Physica
     public @Nullable List<Requirement> requirements(Requirement required) {
         if (mode == Mode.PRESORTED) {
             List<Order> order = inputOrder(required);
-            boolean isApproximate = required.admitsApproximation() && looksNearby();
+            Accuracy accuracy =
+                    required.admitsApproximation() && looksNearby()
+                            ? Accuracy.APPROXIMATE
+                            : Accuracy.EXACT;
             return order == null
                     ? null
-                    : List.of(new Requirement(order, fraction(required), isApproximate));
+                    : List.of(new Requirement(order, fraction(required), accuracy));
         }
         List<Order> own = mode == Mode.SORTING ? ownOrder(window) : List.of();
         return Collections.indexOfSubList(own, required.order()) == 0

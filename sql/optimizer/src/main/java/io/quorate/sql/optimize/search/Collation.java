@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.search;
 
 import io.quorate.sql.algebra.AggregateCall.Order;
+import io.quorate.sql.optimize.physical.operator.Accuracy;
 import java.util.List;
 import org.apache.calcite.plan.RelOptPlanner;
 import org.apache.calcite.plan.RelTrait;
@@ -8,8 +9,8 @@ import org.apache.calcite.plan.RelTraitDef;
 
 /// The trait of rows in an order. Unlike Calcite's own collation its keys are expressions, so that an order
 /// can be required through a projection and supplied by an expression index.
-record Collation(List<Order> keys, boolean isApproximate) implements RelTrait {
-    static final Collation ANY = new Collation(List.of(), false);
+record Collation(List<Order> keys, Accuracy accuracy) implements RelTrait {
+    static final Collation ANY = new Collation(List.of(), Accuracy.EXACT);
     static final RelTraitDef<Collation> DEFINITION =
             new RequiredTraitDef<>(Collation.class, "collation", ANY);
 

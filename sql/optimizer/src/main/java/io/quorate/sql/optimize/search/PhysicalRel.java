@@ -81,7 +81,7 @@ final class PhysicalRel extends QuorateRel implements PhysicalNode {
         RelTraitSet traits = cluster.traitSet().replace(CONVENTION);
         return required.equals(Requirement.NONE)
                 ? traits
-                : traits.replace(new Collation(required.order(), required.isApproximate()))
+                : traits.replace(new Collation(required.order(), required.accuracy()))
                         .replace(new RowGoal(required.fraction()));
     }
 
@@ -103,7 +103,7 @@ final class PhysicalRel extends QuorateRel implements PhysicalNode {
         Collation collation = Check.present(traits.getTrait(Collation.DEFINITION), "a collation");
         RowGoal goal = Check.present(traits.getTrait(RowGoal.DEFINITION), "a row goal");
         Requirement requirement =
-                new Requirement(collation.keys(), goal.fraction(), collation.isApproximate());
+                new Requirement(collation.keys(), goal.fraction(), collation.accuracy());
         return traits.getConvention() == CONVENTION ? of(this, operator, requirement) : null;
     }
 

@@ -70,7 +70,8 @@ final class LangChain4jTest {
             assertThat(keys.get(search)).as(output).isLessThanOrEqualTo(5 * plain);
         }
         // A hybrid search ranks the 60 nearest passages. The keys of "user" are not checked: the
-        // planner expects few rows of an equality on JSON, and scans a table as small as this one.
+        // planner expects few rows of an equality on JSON, and scans a table as small as this one,
+        // as PostgreSQL's does.
         long sixty = keys.getOrDefault("sixty", 0L);
         assertThat(sixty).as(output).isBetween(60L, 500L);
         assertThat(keys.get("hybrid")).as(output).isLessThanOrEqualTo(2 * sixty);

@@ -7,6 +7,7 @@ import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.Selectivities;
+import io.quorate.sql.optimize.physical.operator.Accuracy;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.physical.operator.PlanOutput;
@@ -74,7 +75,8 @@ public record VectorScan(LogicalScan scan, VectorPath path) implements PhysicalO
                         builder.compile(path.indexed()),
                         builder.compile(query(required)),
                         read.filter(measurable(), builder.compiler()),
-                        new BoundFinder(path, query(required)).compile(builder));
+                        new BoundFinder(path, query(required)).compile(builder),
+                        required.accuracy() == Accuracy.RESORTED);
         // The filter keeps the conjuncts that the index's predicate implies: a posting may be
         // outdated.
         return PlanOutput.of(

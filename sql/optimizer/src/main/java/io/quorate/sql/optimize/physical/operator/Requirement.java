@@ -19,26 +19,30 @@ import org.jspecify.annotations.Nullable;
 /// @param order over the input's row; empty if any will do
 /// @param fraction how much of the input is expected to be read, above 0 and at most 1. A LIMIT makes it
 ///     small, which favours plans that return their first rows early
-/// @param isApproximate whether only the first rows in that order are wanted, so that a vector index may supply them
-public record Requirement(List<Order> order, double fraction, boolean isApproximate) {
+/// @param accuracy whether a vector index may supply that order
+public record Requirement(List<Order> order, double fraction, Accuracy accuracy) {
     /// All rows, in any order.
     public static final Requirement NONE = new Requirement(List.of(), 1);
 
     public Requirement {
-        isApproximate = isApproximate && !order.isEmpty();
+        accuracy = order.isEmpty() ? Accuracy.EXACT : accuracy;
     }
 
     public Requirement(List<Order> order, double fraction) {
-        this(order, fraction, false);
+        this(order, fraction, Accuracy.EXACT);
     }
 
     public boolean isOrdered() {
         return !order.isEmpty();
     }
 
+    public boolean isApproximate() {
+        return accuracy != Accuracy.EXACT;
+    }
+
     /// Whether an operator that orders the rows itself may take them from a vector index.
     public boolean admitsApproximation() {
-        return isOrdered() ? isApproximate : fraction < 1;
+        return isOrdered() ? isApproximate() : fraction < 1;
     }
 
     /// Whether the order has one key, which could be a distance with the nearest rows first.
@@ -76,7 +80,7 @@ public record Requirement(List<Order> order, double fraction, boolean isApproxim
                                         || each.key() instanceof Expr.ColumnRef)
                         .toList(),
                 fraction,
-                isApproximate);
+                accuracy);
     }
 
     /// Whether the order reads only columns below this slot.
@@ -122,6 +126,6 @@ public record Requirement(List<Order> order, double fraction, boolean isApproxim
                                         each.nullsFirst()))
                         .toList(),
                 fraction,
-                isApproximate);
+                accuracy);
     }
 }
