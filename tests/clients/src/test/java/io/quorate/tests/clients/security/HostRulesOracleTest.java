@@ -45,7 +45,6 @@ import org.postgresql.util.ServerErrorMessage;
 @LongTier
 @Timeout(900)
 final class HostRulesOracleTest {
-    private static final long SEED = Seeds.single(1);
     private static final int TABLES = 16;
     private static final int ATTEMPTS_PER_TABLE = 7;
 
@@ -83,7 +82,8 @@ final class HostRulesOracleTest {
                     "CREATE DATABASE staff",
                     "CREATE DATABASE replication");
 
-    private final Random random = new Random(SEED);
+    private final long seed = Seeds.single(1);
+    private final Random random = new Random(seed);
     private final Map<String, Integer> verdicts = new TreeMap<>();
     private final List<String> differences = new ArrayList<>();
 
@@ -161,7 +161,7 @@ final class HostRulesOracleTest {
                 proxy.destroy();
             }
         }
-        assertThat(differences).as("seed %d", SEED).isEmpty();
+        assertThat(differences).as("seed %d", seed).isEmpty();
         assertThat(verdicts)
                 .containsKeys(
                         ACCEPTED,
