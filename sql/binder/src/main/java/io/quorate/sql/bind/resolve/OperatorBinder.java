@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.ExtensionCalls;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DeclaredDomains;

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.ExtensionCalls;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;

@@ -1,8 +1,6 @@
-package io.quorate.sql.bind.resolve;
+package io.quorate.sql.bind.scope;
 
 import io.quorate.sql.algebra.Callee;
-import io.quorate.sql.bind.scope.Binding;
-import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.catalog.RoutineDescriptor.Attributes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.builtin.ExtensionFunction;
