@@ -16,6 +16,10 @@ import java.util.Arrays;
 record Code(float norm, float scale, long[] planes) {
     private static final int PLANES = 4;
     private static final int LEVEL_MAX = 15;
+    private static final int LEVELS_PER_WORD = Long.SIZE / PLANES;
+
+    /// The most significant bit of each level in a word.
+    private static final long HIGH_BITS = 0x8888_8888_8888_8888L;
 
     /// The distance between levels that gives normal variables the least error, in standard deviations.
     private static final float STEP = 0.335f;
@@ -47,23 +51,19 @@ record Code(float norm, float scale, long[] planes) {
         float norm = (float) Math.sqrt(squared);
         float levelsPerUnit = (float) Math.sqrt(vector.length) / (STEP * norm);
         float product = 0;
-        for (int word = 0, i = 0; word < planes.length; word += PLANES) {
-            long eights = 0;
-            long fours = 0;
-            long twos = 0;
-            long ones = 0;
-            for (int bit = 0; bit < Long.SIZE; bit++, i++) {
-                int level = Math.max(0, Math.min(LEVEL_MAX, (int) (vector[i] * levelsPerUnit + 8)));
-                product += vector[i] * (2 * level - LEVEL_MAX);
-                eights = 2 * eights + (level >> 3);
-                fours = 2 * fours + ((level >> 2) & 1);
-                twos = 2 * twos + ((level >> 1) & 1);
-                ones = 2 * ones + (level & 1);
+        for (int i = 0; i < vector.length; i += LEVELS_PER_WORD) {
+            long levels = 0;
+            for (int at = i; at < i + LEVELS_PER_WORD; at++) {
+                int level =
+                        Math.max(0, Math.min(LEVEL_MAX, (int) (vector[at] * levelsPerUnit + 8)));
+                product += vector[at] * (2 * level - LEVEL_MAX);
+                levels = levels << PLANES | level;
             }
-            planes[word] = eights;
-            planes[word + 1] = fours;
-            planes[word + 2] = twos;
-            planes[word + 3] = ones;
+            for (int plane = 0, word = i / Long.SIZE * PLANES; plane < PLANES; plane++, word++) {
+                planes[word] =
+                        planes[word] << LEVELS_PER_WORD
+                                | Long.compress(levels, HIGH_BITS >>> plane);
+            }
         }
         return new Code(norm, squared / product, planes);
     }
