@@ -121,11 +121,13 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     /// Prints the losses on standard error, since scripts take the lines between the heading and
-    /// the summary for nodes.
+    /// the summary for nodes. A check prints nothing there unless something is wrong.
     private void printForScripts(ClusterStatus status, PrintWriter out) {
         status.table().forEach(out::println);
         out.flush();
-        status.losses().forEach(this::printError);
+        if (!checks) {
+            status.losses().forEach(this::printError);
+        }
         status.summary().forEach(out::println);
     }
 
