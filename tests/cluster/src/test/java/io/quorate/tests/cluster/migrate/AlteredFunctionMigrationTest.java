@@ -7,6 +7,7 @@ import io.quorate.common.env.Turns;
 import io.quorate.server.migrate.Consent;
 import io.quorate.server.migrate.Migration;
 import io.quorate.server.migrate.side.Target;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A database moves with an index that needs an ALTER FUNCTION, which no dump has.
+@LongTier
 final class AlteredFunctionMigrationTest {
     /// Statistics that arrive late would look like a running application.
     private static final String SHOP =
