@@ -70,12 +70,12 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <id>rocksdb</id>
+            <id>native</id>
             <phase>prepare-package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
               <skip>${assembly.skipAssembly}</skip>
-              <target><ant antfile="src/assembly/rocksdb.xml"/></target>
+              <target><ant antfile="src/assembly/native.xml"/></target>
             </configuration>
           </execution>
         </executions>
