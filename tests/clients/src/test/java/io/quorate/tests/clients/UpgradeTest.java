@@ -69,7 +69,7 @@ class UpgradeTest {
             assertThat(reads(FIRST, cluster, 2)).containsExactlyElementsOf(beforeRestart);
             enforcesConstraints(third);
             usesNewKindsOfIndexes(third);
-            checksTables(third);
+            checksDatabases(cluster);
         }
     }
 
@@ -137,7 +137,7 @@ class UpgradeTest {
             alters(connection);
             createsNewKindsOfIndexes(connection);
             usesNewKindsOfIndexes(connection);
-            checksTables(connection);
+            checksDatabases(cluster);
         }
     }
 
@@ -149,6 +149,7 @@ class UpgradeTest {
             readsAsRecorded(SECOND, cluster, 0);
             awaitOwnStorage(cluster, "quorate", "sales");
             servesObjectsOfSecondFixture(SECOND, cluster);
+            checksDatabases(cluster);
         }
     }
 
@@ -198,7 +199,7 @@ class UpgradeTest {
                     "REINDEX TABLE hashed",
                     "ALTER TABLE checked ADD note text");
             awaitProblems(connection, 0);
-            checksTables(connection);
+            checksDatabases(cluster);
         }
     }
 
@@ -237,7 +238,7 @@ class UpgradeTest {
             assertThat(query(connection, update)).isEmpty();
             viewsHaveRowTypes(connection);
             alters(connection);
-            checksTables(connection);
+            checksDatabases(cluster);
         }
     }
 
@@ -253,6 +254,7 @@ class UpgradeTest {
                     cluster,
                     "--backup-key-file=" + fixture.resolve("backup.key"));
             servesLaterFixture(fixture, cluster);
+            checksDatabases(cluster);
         }
     }
 
@@ -310,7 +312,6 @@ class UpgradeTest {
             fails(writer, "42P16", "ALTER TABLE bird DROP CONSTRAINT has_legs");
             fails(writer, "2BP01", "DROP FUNCTION lo_oid");
             assertThat(query(writer, "SELECT reset_others(1)")).containsExactly("21");
-            checksTables(writer);
 
             execute(
                     writer,
@@ -348,7 +349,6 @@ class UpgradeTest {
             execute(english, "DELETE FROM visit");
             assertThat(query(english, "UPDATE wide SET body = body || '!' RETURNING length(body)"))
                     .containsExactlyInAnyOrder("11", "21", "601", "4001", "20001");
-            checksTables(english);
         }
     }
 
@@ -364,7 +364,6 @@ class UpgradeTest {
         fails(connection, "23514", "CALL lib.put_part(50, 'Shaft')");
         fails(connection, "2BP01", "DROP FUNCTION lib.folded");
         fails(connection, "2BP01", "ALTER TABLE stock DROP amount");
-        checksTables(connection);
     }
 
     private static void servesObjectsOfSecondFixture(Path fixture, LocalCluster cluster)
@@ -383,8 +382,6 @@ class UpgradeTest {
             assertThat(query(sales, "SELECT count(*) FROM not_yet")).containsExactly("31");
             fails(sales, "23505", "INSERT INTO event (day, weight) VALUES ('2024-04-04', 999)");
             fails(sales, "23505", "INSERT INTO loaded VALUES (3, 'two')");
-            checksTables(connection);
-            checksTables(sales);
         }
     }
 
@@ -439,12 +436,21 @@ class UpgradeTest {
         }
     }
 
-    private static void checksTables(Connection connection) throws SQLException {
-        for (String table :
-                query(
-                        connection,
-                        "SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'p', 'm') AND oid >= 16384")) {
-            execute(connection, "ADMIN CHECK TABLE " + table);
+    /// Runs ADMIN CHECK TABLE on each table of each database.
+    private static void checksDatabases(LocalCluster cluster) throws SQLException {
+        List<String> databases;
+        try (Connection connection = connect(cluster, 0)) {
+            databases = query(connection, "SELECT datname FROM pg_database WHERE datallowconn");
+        }
+        assertThat(databases).contains("quorate");
+        String tables =
+                "SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'p', 'm') AND oid >= 16384";
+        for (String database : databases) {
+            try (Connection connection = connect(cluster, 2, database + "?user=quorate")) {
+                for (String table : query(connection, tables)) {
+                    execute(connection, "ADMIN CHECK TABLE " + table);
+                }
+            }
         }
     }
 
