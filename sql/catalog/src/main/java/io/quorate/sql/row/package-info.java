@@ -1,4 +1,4 @@
-/// Rows and index entries as keys and values (docs/internals/storage-format.md, "Tables").
+/// Rows and index entries as keys and values (docs/internals/storage-format.md, "Rows and index entries").
 ///
 /// Key = `t`, storage (4 bytes: the table's oid until it is rewritten), index (2 bytes), then the index's columns in memcomparable form. The
 /// primary index holds the rows; without a PRIMARY KEY its key is a hidden row id. A unique entry
