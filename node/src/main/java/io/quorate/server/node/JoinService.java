@@ -11,8 +11,7 @@ import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.NodeRegistry;
 import java.util.Objects;
 
-/// What a starting process asks a running node, before it opens its own data. The bytes are
-/// described in `docs/internals/rpc.md`.
+/// What a starting process asks a running node, before it opens its own data.
 public final class JoinService {
 
     /// Asks for the map as the node knows it.

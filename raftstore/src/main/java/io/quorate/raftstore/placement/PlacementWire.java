@@ -12,8 +12,7 @@ import io.quorate.raftstore.placement.scheduler.Operator.Reason;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The services of placement and their bytes: a version, then the fields. Described in
-/// `docs/internals/rpc.md`.
+/// The services of placement and their bytes: a version, then the fields.
 final class PlacementWire {
     private static final int VERSION = 3;
 

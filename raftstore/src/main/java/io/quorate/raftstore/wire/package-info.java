@@ -1,4 +1,4 @@
-/// What stores send each other, and its bytes as described in `docs/internals/rpc.md`.
+/// What stores send each other, and its bytes. See `docs/internals/rpc.md`.
 @NullMarked
 package io.quorate.raftstore.wire;
 

@@ -1,5 +1,4 @@
-/// Requests and replies as bytes, for the way between processes. `docs/internals/rpc.md` describes
-/// them.
+/// Requests and replies as bytes, for the way between processes.
 @NullMarked
 package io.quorate.region.codec;
 

@@ -6,7 +6,7 @@ import io.quorate.common.codec.Tag;
 import io.quorate.common.env.Network.Topic;
 import org.jspecify.annotations.Nullable;
 
-/// The messages by which nodes read each other's clocks. Described in `docs/internals/rpc.md`.
+/// The messages by which nodes read each other's clocks.
 sealed interface ClockProbe {
 
     /// @param sentNanos by the sender's monotonic clock

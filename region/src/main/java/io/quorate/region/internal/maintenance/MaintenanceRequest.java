@@ -12,8 +12,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 
-/// What a store is asked to do for its upkeep, from cluster version 3 on. The bytes are described in
-/// `docs/internals/rpc.md`.
+/// What a store is asked to do for its upkeep, from cluster version 3 on.
 public sealed interface MaintenanceRequest {
 
     Service<MaintenanceRequest, Reply> SERVICE =
