@@ -43,6 +43,7 @@ import io.quorate.sql.exec.scan.VectorScanOperator;
 import io.quorate.sql.exec.scan.ViewScanOperator;
 import io.quorate.sql.exec.sort.IncrementalSortOperator;
 import io.quorate.sql.exec.sort.MergeAppendOperator;
+import io.quorate.sql.exec.sort.PageSortOperator;
 import io.quorate.sql.exec.sort.SortOperator;
 import io.quorate.sql.exec.sort.TopRowsOperator;
 import io.quorate.sql.exec.window.WindowOperator;
@@ -121,6 +122,8 @@ final class Operators implements OperatorFactory {
             case PlanNode.Sort sort -> new SortOperator(create(sort.input(), frame), sort, frame);
             case PlanNode.IncrementalSort sort ->
                     new IncrementalSortOperator(create(sort.input(), frame), sort, frame);
+            case PlanNode.PageSort sort ->
+                    new PageSortOperator(create(sort.input(), frame), sort, frame);
             case PlanNode.MergeAppend append -> new MergeAppendOperator(append, frame);
             case PlanNode.Limit limit ->
                     new RowOperators.LimitOperator(create(limit.input(), frame), limit, frame);

@@ -48,14 +48,12 @@ public record IndexAccess(
     /// @param distance between `indexed`, which is over the table's row, and `query`, which needs no row
     /// @param measurable whether `indexed` may be computed for a row that fails the scan's filter; null for always
     /// @param bound null if the filter puts none on the distance
-    /// @param isResorted whether the plan sorts the result again, so that rows may come out of order
     public record Nearest(
             Expr distance,
             Scalar indexed,
             Scalar query,
             @Nullable Scalar measurable,
-            @Nullable DistanceBound bound,
-            boolean isResorted) {}
+            @Nullable DistanceBound bound) {}
 
     public static IndexAccess of(IndexDescriptor index, Nearest nearest) {
         return new IndexAccess(

@@ -361,6 +361,20 @@ public sealed interface PlanNode {
             double rows)
             implements Single {}
 
+    /// Sorts the `limit` rows that follow the first `offset`, and passes the others as they come. Its input is a vector
+    /// search, in which some rows may be out of order.
+    ///
+    /// @param order the directions of `keys`
+    /// @param limit and `offset` are without a row
+    record PageSort(
+            PlanNode input,
+            List<Scalar> keys,
+            List<AggregateCall.Order> order,
+            Scalar limit,
+            @Nullable Scalar offset,
+            double rows)
+            implements Single {}
+
     /// UNION ALL of inputs that are ordered by the keys, in that order.
     record MergeAppend(List<PlanNode> inputs, List<SortKey> keys, double rows)
             implements PlanNode {}

@@ -9,6 +9,7 @@ import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.MemoryDisk;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -104,6 +105,41 @@ final class VectorIndexTest {
                     .contains("Scan")
                     .doesNotContain("Vector Index");
         }
+    }
+
+    @Test
+    void distinctAndGroupedRowsStayExact() {
+        t.run(
+                """
+                CREATE TABLE p (LIKE t INCLUDING ALL) PARTITION BY RANGE (id);
+                CREATE TABLE p1 PARTITION OF p FOR VALUES FROM (0) TO (300); CREATE TABLE p2 PARTITION OF p DEFAULT;
+                INSERT INTO p TABLE t; ANALYZE
+                """);
+        List<String> approximate = new ArrayList<>();
+        for (String rows :
+                List.of(
+                        "(SELECT kind, %1$s d FROM t) s",
+                        "(SELECT kind, %1$s d FROM p) s",
+                        "(SELECT kind, %1$s d FROM p ORDER BY d) s",
+                        "(SELECT kind, %1$s d FROM p1 UNION ALL SELECT kind, %1$s FROM p2) s")) {
+            for (String form :
+                    List.of(
+                            "SELECT DISTINCT d FROM %s ORDER BY d",
+                            "SELECT DISTINCT d, kind FROM %s ORDER BY d, kind",
+                            "SELECT DISTINCT kind FROM %s",
+                            "SELECT DISTINCT ON (d) kind FROM %s ORDER BY d, kind",
+                            "SELECT DISTINCT rank() OVER (ORDER BY d) FROM %s",
+                            "SELECT d, count(*) FROM %s GROUP BY d ORDER BY d",
+                            "SELECT d, count(*) FROM %s GROUP BY d, kind ORDER BY d, kind")) {
+                String query = form.formatted(rows.formatted("v <-> '[1,2,3]'")) + " LIMIT 3";
+                String plan = t.answer("EXPLAIN " + query);
+                assertThat(plan).contains("Scan");
+                if (plan.contains("Vector Index")) {
+                    approximate.add(query);
+                }
+            }
+        }
+        assertThat(approximate).isEmpty();
     }
 
     @Test

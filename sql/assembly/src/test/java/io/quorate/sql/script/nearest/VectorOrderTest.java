@@ -48,8 +48,8 @@ final class VectorOrderTest {
     }
 
     @Test
-    void theLastPageRepeatsNoRow() {
-        int omitted = 0;
+    void theLastPageRepeatsNoRowAndHasTheMissedOnes() {
+        int inexact = 0;
         for (String distance : distances) {
             String query = "SELECT id FROM t ORDER BY " + distance + ", id LIMIT 1000";
             List<String> pages = new ArrayList<>(t.search(query));
@@ -58,10 +58,10 @@ final class VectorOrderTest {
                     .contains("Vector Index Scan");
             t.run("SET enable_seqscan = off");
             pages.addAll(t.search(query + " OFFSET 1000"));
-            assertThat(pages).doesNotHaveDuplicates();
-            omitted += ROWS - pages.size();
+            assertThat(pages).hasSize(ROWS).doesNotHaveDuplicates();
+            inexact += pages.subList(0, 1_000).equals(t.exact(query)) ? 0 : 1;
         }
-        assertThat(omitted).as("late rows").isPositive();
+        assertThat(inexact).as("first pages that have missed a row").isPositive();
     }
 
     @Test
@@ -109,6 +109,9 @@ final class VectorOrderTest {
                     "SELECT id FROM p WHERE kind / 50 <> (SELECT 1) ORDER BY %s LIMIT 760"
                             .formatted(distance);
             assertThat(t.search(query)).as(query).hasSize(750).isEqualTo(t.exact(query));
+            assertThat(t.search(query + " FOR UPDATE")).isEqualTo(t.exact(query));
+            String ranked = query.replace("id", "id, rank() OVER (ORDER BY " + distance + ")");
+            assertThat(t.search(ranked)).as(ranked).hasSize(750).isEqualTo(t.exact(ranked));
         }
     }
 

@@ -74,7 +74,7 @@ public final class LockRowsOperator implements Operator {
     /// Whether a cursor can lock the rows of a query as they are fetched.
     public static boolean canLockAsFetched(PlanNode query) {
         return switch (query) {
-            case PlanNode.Project _, PlanNode.Limit _ ->
+            case PlanNode.Project _, PlanNode.Limit _, PlanNode.PageSort _ ->
                     canLockAsFetched(query.inputs().getFirst());
             case PlanNode.With with -> hasRechecks(with) && canLockAsFetched(with.body());
             case PlanNode.LockRows lock -> hasRechecks(lock);

@@ -52,6 +52,7 @@ final class Demands {
                             : demand;
             case PlanNode.Filter filter ->
                     Exprs.isVolatile(filter.condition().expr()) ? Demand.UNKNOWN : demand;
+            case PlanNode.PageSort _ -> demand;
             case PlanNode.Limit _ -> demand == Demand.ALL ? Demand.EXPECTED : Demand.UNKNOWN;
             case PlanNode.Sort _,
                     PlanNode.TopRows _,

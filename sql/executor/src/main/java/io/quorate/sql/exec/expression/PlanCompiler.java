@@ -180,6 +180,8 @@ public final class PlanCompiler {
             case PlanNode.Limit limit -> scalar(limit.limit()).scalar(limit.offset());
             case PlanNode.TopRows top -> scalar(top.limit()).scalar(top.offset());
             case PlanNode.IncrementalSort sort -> scalar(sort.limit()).scalar(sort.offset());
+            case PlanNode.PageSort sort ->
+                    scalars(sort.keys()).scalar(sort.limit()).scalar(sort.offset());
             case PlanNode.MergeAppend _ -> {}
             case PlanNode.Insert insert -> insert(insert);
             case PlanNode.Update update -> update(update);

@@ -214,9 +214,6 @@ public final class RowOperators {
         public void open() {
             toSkip = offset(node.offset(), frame);
             toGive = limit(node.limit(), frame);
-            if (toSkip > 0) {
-                frame.noteOffset();
-            }
             if (toGive < Integer.MAX_VALUE - toSkip) {
                 input.expect((int) Math.max(1, toSkip + toGive));
             }

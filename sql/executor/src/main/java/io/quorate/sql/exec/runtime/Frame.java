@@ -37,7 +37,7 @@ public final class Frame {
     /// The one that gave a row last.
     private @Nullable Lookahead lookahead;
 
-    private boolean hasOffset;
+    private boolean requiresExactSearches;
 
     private Frame(
             @Nullable Run run,
@@ -99,13 +99,13 @@ public final class Frame {
                 : lookahead.invocationsOf(newArguments, row);
     }
 
-    public void noteOffset() {
-        hasOffset = true;
+    /// Makes the vector scans that this invocation opens from now on read their tables, and so return no row out of order.
+    public void requireExactSearches() {
+        requiresExactSearches = true;
     }
 
-    /// Whether an OFFSET of this invocation skips rows, so that its result may be one of several pages.
-    public boolean hasOffset() {
-        return hasOffset;
+    public boolean requiresExactSearches() {
+        return requiresExactSearches;
     }
 
     void setLookahead(Lookahead newLookahead) {

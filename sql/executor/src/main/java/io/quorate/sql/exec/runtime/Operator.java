@@ -15,7 +15,7 @@ public interface Operator {
     default void restrict(int slot, JoinKeys keys) {}
 
     /// Hints before `open` that probably no more than this many rows, at least one, will be pulled. It sizes
-    /// pages and batches, and changes no result but that of a vector scan which ends with fewer rows.
+    /// pages and batches, and changes no result.
     default void expect(int rows) {}
 
     /// Tells before `open` that the caller keeps no row beyond its next call, only values of it. The operator may then

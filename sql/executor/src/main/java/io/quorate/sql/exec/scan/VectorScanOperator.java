@@ -43,23 +43,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Returns the rows that a vector index finds and a filter passes, in the order of their exact
-/// distances from a vector.
+/// Returns the rows that pass a filter, in the order of their exact distances from a vector, except
+/// for the rows that the index finds too late.
 ///
 /// It searches in rounds of growing depth. A round reads the rows of the index's candidates, and
 /// takes the distance of the one at its depth as its *frontier*. The rows up to there are
 /// *settled*: their order is final. A row that a deeper round finds nearer than a settled one is
-/// *late*, and is left out. The rounds do not depend on how many rows are wanted, so all pages of
-/// a query are cut from one sequence.
+/// *late*. The late rows follow all other rows that have a distance, and the plan sorts them into
+/// the result. The rounds do not depend on how many rows are wanted, so all pages of a query are
+/// cut from one sequence.
 ///
 /// The scan ends when the frontier is beyond the filter's bound on the distance. If the index
 /// cannot search deeper, or the memory is full, it scans the table for the other rows. Without a
 /// bound it also does that after the index's last row, for the rows that have no distance.
-///
-/// No row is returned before the expected number is settled. If the scan ends short of that and no
-/// OFFSET is skipped, the result has no other pages, and so includes the late rows. Below a join
-/// the scan cannot tell whether the result is short. The plan then sorts the result again, and the
-/// late rows follow the last round.
 public final class VectorScanOperator implements Operator {
     /// A round settles this many times its depth. Sorts and windows read a row beyond their LIMIT,
     /// which should not need another round.
@@ -69,6 +65,12 @@ public final class VectorScanOperator implements Operator {
     private static final int LARGE_DEPTH = 160;
 
     private static final int SEEN_KEY_BYTES = 120;
+
+    /// The parts of the sequence, in their order.
+    private static final long IN_ORDER = 0;
+
+    private static final long LATE = 1;
+    private static final long WITHOUT_DISTANCE = 2;
 
     private enum State {
         SEARCHING,
@@ -107,13 +109,10 @@ public final class VectorScanOperator implements Operator {
 
     private @Nullable Sorter sorter;
 
-    /// The rows after the last round, each followed by its distance and whether it is late.
+    /// The rows after the last round, each followed by its part of the sequence and its distance.
     private @Nullable RowSource remaining;
 
-    private boolean includesLate;
     private boolean isPruned;
-    private boolean hasReturned;
-    private int expectedRows = 1;
 
     public VectorScanOperator(PlanNode.IndexScan node, Frame frame) {
         this.node = node;
@@ -122,11 +121,6 @@ public final class VectorScanOperator implements Operator {
         decoder = new RowDecoder(node.table(), null, node.withKey(), node.filter(), frame);
         distance = VectorEntries.orderingOf(node.access().index()).distance();
         memory = frame.run().workspace().spillable();
-    }
-
-    @Override
-    public void expect(int rows) {
-        expectedRows = rows;
     }
 
     @Override
@@ -141,6 +135,8 @@ public final class VectorScanOperator implements Operator {
         query = frame.evaluate(nearest.query(), Evaluator.NO_ROW);
         if (query != null) {
             bound = boundOfRun();
+        }
+        if (query != null && !frame.requiresExactSearches()) {
             search =
                     CandidateSearch.start(
                             context.statement(),
@@ -188,24 +184,18 @@ public final class VectorScanOperator implements Operator {
         if (isPruned) {
             return null;
         }
-        while (remaining == null && settled.size() < (hasReturned ? 1 : expectedRows)) {
+        while (remaining == null && settled.isEmpty()) {
             if (state == State.SEARCHING) {
                 state = searchDeeper(Check.present(search, "the search has started"));
             } else {
                 remaining = sortRemaining();
             }
         }
-        hasReturned = true;
         if (remaining == null) {
             return settled.remove().row();
         }
-        for (@Nullable Object[] row = remaining.next(); row != null; row = remaining.next()) {
-            if (includesLate || Boolean.FALSE.equals(row[decoder.width() + 1])) {
-                return Arrays.copyOf(row, decoder.width());
-            }
-            Cancellation.step();
-        }
-        return null;
+        @Nullable Object[] row = remaining.next();
+        return row == null ? null : Arrays.copyOf(row, decoder.width());
     }
 
     /// Runs one round.
@@ -296,31 +286,24 @@ public final class VectorScanOperator implements Operator {
 
     /// Sorts all rows that are still to be returned. Equal distances keep the order in which they were found.
     private RowSource sortRemaining() {
-        Sorter rows =
-                new Sorter(
-                        frame.run().workspace(),
-                        new RowOrder(
-                                List.of(
-                                        new SortKey(
-                                                decoder.width(), SqlType.FLOAT8, false, false))));
+        List<SortKey> keys =
+                List.of(
+                        new SortKey(decoder.width(), SqlType.INT8, false, false),
+                        new SortKey(decoder.width() + 1, SqlType.FLOAT8, false, false));
+        Sorter rows = new Sorter(frame.run().workspace(), new RowOrder(keys));
         sorter = rows;
         memory.release(memory.heldBytes());
-        long timelyRows = (long) settled.size() + unsettled.size();
-        settled.forEach(each -> rows.add(extended(each.row(), each.distance(), false)));
-        unsettled.forEach(each -> rows.add(extended(each.row(), each.distance(), false)));
-        late.forEach(each -> rows.add(extended(each.row(), each.distance(), true)));
+        unsettled.forEach(each -> rows.add(extended(each.row(), each.distance())));
+        late.forEach(each -> rows.add(extended(each.row(), each.distance())));
         forgetRows();
         if (state == State.NEEDS_TABLE) {
-            timelyRows += addUnseenRows(rows);
+            addUnseenRows(rows);
         }
-        boolean isShort = !hasReturned && timelyRows < expectedRows;
-        includesLate = (isShort || nearest.isResorted()) && !frame.hasOffset();
         return rows.sorted();
     }
 
-    /// Scans the table. Returns how many of the added rows are not late.
-    private long addUnseenRows(Sorter rows) {
-        long timelyRows = 0;
+    /// Scans the table for the rows that no round has read.
+    private void addUnseenRows(Sorter rows) {
         TableDescriptor table = node.table().table();
         try (RowCursor cursor =
                 frame.context().statement().scan(Keys.ofIndex(table, table.primary()), false, 0)) {
@@ -334,13 +317,10 @@ public final class VectorScanOperator implements Operator {
                 // NaN is greater than all numbers, so a zero vector passes any least similarity.
                 if (bound == null || (vector != null && hasDistance(vector))) {
                     Double exact = vector == null || query == null ? null : distanceOf(vector);
-                    boolean isLate = exact != null && isLate(exact);
-                    rows.add(extended(row, exact, isLate));
-                    timelyRows += isLate ? 0 : 1;
+                    rows.add(extended(row, exact));
                 }
             }
         }
-        return timelyRows;
     }
 
     private boolean hasDistance(Object vector) {
@@ -356,11 +336,11 @@ public final class VectorScanOperator implements Operator {
         return exact < settledDistanceMax;
     }
 
-    private static @Nullable Object[] extended(
-            @Nullable Object[] row, @Nullable Double exact, boolean isLate) {
+    private @Nullable Object[] extended(@Nullable Object[] row, @Nullable Double exact) {
         @Nullable Object[] extended = Arrays.copyOf(row, row.length + 2);
-        extended[row.length] = exact;
-        extended[row.length + 1] = isLate;
+        extended[row.length] =
+                exact == null || exact.isNaN() ? WITHOUT_DISTANCE : isLate(exact) ? LATE : IN_ORDER;
+        extended[row.length + 1] = exact;
         return extended;
     }
 

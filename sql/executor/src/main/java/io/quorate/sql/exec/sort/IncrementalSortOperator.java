@@ -87,9 +87,12 @@ public final class IncrementalSortOperator implements Operator {
                         wantedRows == Long.MAX_VALUE ? wantedRows : wantedRows - givenRows);
         sorter = rows;
         @Nullable Object[] last = row;
-        for (long count = 0;
-                row != null && (count < least || presorted.compare(last, row) == 0);
-                count++) {
+        for (long count = 0; row != null; count++) {
+            // A late row of a vector search begins a batch, so that no LIMIT changes its position.
+            int step = presorted.compare(row, last);
+            if (step < 0 || (step > 0 && count >= least)) {
+                break;
+            }
             rows.add(row);
             last = row;
             row = input.next();

@@ -152,7 +152,9 @@ final class Explainer {
             case PlanNode.Window window -> {
                 List<String> names = names(window.input());
                 list("Partition Key", texts(window.partition(), names));
-                list(window.presorted() ? "Presorted Key" : "Sort Key", windowKeys(window, names));
+                list(
+                        window.presorted() ? "Presorted Key" : "Sort Key",
+                        directedKeys(window.orderKeys(), window.order(), names));
                 PlanNode.RunCondition run = window.runCondition();
                 if (run != null) {
                     line(
@@ -168,6 +170,8 @@ final class Explainer {
                 list("Sort Key", keys);
                 list("Presorted Key", keys.subList(0, sort.presorted()));
             }
+            case PlanNode.PageSort sort ->
+                    list("Sort Key", directedKeys(sort.keys(), sort.order(), names(sort.input())));
             case PlanNode.MergeAppend append ->
                     list("Sort Key", sortKeys(append.keys(), names(append)));
             case PlanNode.Sort sort -> list("Sort Key", sortKeys(sort.keys(), names(sort.input())));
@@ -412,11 +416,12 @@ final class Explainer {
         };
     }
 
-    private List<String> windowKeys(PlanNode.Window window, List<String> names) {
-        List<String> keys = texts(window.orderKeys(), names);
+    private List<String> directedKeys(
+            List<Scalar> values, List<AggregateCall.Order> order, List<String> names) {
+        List<String> keys = texts(values, names);
         List<String> directed = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            directed.add(keys.get(i) + (window.order().get(i).descending() ? " DESC" : ""));
+            directed.add(keys.get(i) + (order.get(i).descending() ? " DESC" : ""));
         }
         return directed;
     }

@@ -57,6 +57,7 @@ final class PlanTitles {
             case PlanNode.Window window -> "WindowAgg";
             case PlanNode.Sort sort -> "Sort";
             case PlanNode.IncrementalSort _ -> "Incremental Sort";
+            case PlanNode.PageSort _ -> "Page Sort";
             case PlanNode.MergeAppend _ -> "Merge Append";
             case PlanNode.Limit limit -> "Limit";
             case PlanNode.TopRows top -> "Top-N Sort";

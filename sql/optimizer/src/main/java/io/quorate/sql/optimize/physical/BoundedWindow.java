@@ -2,6 +2,7 @@ package io.quorate.sql.optimize.physical;
 
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.WindowCall;
+import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.RankBound;
@@ -49,16 +50,21 @@ record BoundedWindow(FilterRows filter, WindowRows rows, RankBound rank)
         return rows.cost(bounded(required)).plus(filter.cost(bounded(required)));
     }
 
+    /// A bound on a dense rank does not tell how many rows pass, so it has no page.
     private Requirement bounded(Requirement required) {
+        boolean isDense =
+                rank.window().calls().get(rank.call()).kind() == WindowFunction.Kind.DENSE_RANK;
         return new Requirement(
-                required.order(), rank.fraction(Metadata.rows(rows.node())), Accuracy.APPROXIMATE);
+                required.order(),
+                rank.fraction(Metadata.rows(rows.node())),
+                isDense ? Accuracy.EXACT : Accuracy.ofLimit(rank.bound(), null));
     }
 
     @Override
     public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
         PlanNode.RunCondition condition =
                 new PlanNode.RunCondition(rank.call(), builder.compile(rank.bound()));
-        return filter.build(
-                required, List.of(rows.build(inputs.getFirst(), condition, builder)), builder);
+        PlanOutput ranked = rows.build(bounded(required), inputs.getFirst(), condition, builder);
+        return filter.build(required, List.of(ranked), builder);
     }
 }

@@ -41,7 +41,7 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
     /// Whether it returns rows before it has read all of its input.
     private boolean isPipelined() {
         return switch (operator) {
-            case Rel.ProjectSet _, Rel.LockRows _ -> true;
+            case Rel.ProjectSet _ -> true;
             case Rel.SetOperation operation -> operation.kind() == Rel.SetKind.UNION;
             default -> false;
         };
@@ -99,7 +99,6 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
                             inputs.get(1),
                             operation.types(),
                             rows);
-            case Rel.LockRows lock -> builder.lockRows(lock, inputs.getFirst(), rows);
             case Rel.With with -> with(with, inputs);
             case Rel.CommonScan scan -> new PlanNode.CommonScan(scan.id(), scan.name(), rows);
             case Rel.Recursive recursive ->
@@ -122,6 +121,7 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
                     Rel.Aggregate _,
                     Rel.Distinct _,
                     Rel.Window _,
+                    Rel.LockRows _,
                     Rel.Sort _,
                     Rel.Limit _ ->
                     throw Check.unreachable("the operator has implementations of its own");

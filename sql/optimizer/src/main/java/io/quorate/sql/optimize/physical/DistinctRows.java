@@ -49,7 +49,7 @@ record DistinctRows(RelNode node, List<Integer> slots, @Nullable List<Order> inp
     @Override
     public @Nullable List<Requirement> requirements(Requirement required) {
         if (inputOrder == null) {
-            return required.isOrdered() ? null : List.of(required);
+            return required.isOrdered() ? null : List.of(required.unordered());
         }
         Requirement grouped =
                 (required.isOrdered() ? required : new Requirement(inputOrder, required.fraction()))

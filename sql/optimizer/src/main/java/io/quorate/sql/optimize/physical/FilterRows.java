@@ -23,7 +23,7 @@ record FilterRows(RelNode node, Expr condition) implements PhysicalOperator {
 
     @Override
     public List<Requirement> requirements(Requirement required) {
-        return List.of(required);
+        return List.of(required.withoutPage());
     }
 
     @Override

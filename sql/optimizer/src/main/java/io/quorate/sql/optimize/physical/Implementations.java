@@ -114,6 +114,7 @@ public final class Implementations {
             case Rel.Distinct distinct ->
                     DistinctRows.all(node, distinct.slots(), usesIndexOrder());
             case Rel.Window window -> WindowRows.all(node, window, uses(PlannerRule.WINDOW_ORDER));
+            case Rel.LockRows lock -> List.of(new LockedRows(node, lock));
             case Rel.SetOperation union
                     when union.kind() == Rel.SetKind.UNION
                             && union.all()
@@ -202,17 +203,25 @@ public final class Implementations {
         return operators;
     }
 
-    /// Whether a sort may be by a distance, and wants no more rows than a vector index can find.
+    /// Whether a sort may be by a distance, and wants no more rows than a vector index can find. A
+    /// LIMIT without keys may take that order from a sort or window below.
     private boolean isSearch(Sort sort, SortSpec spec) {
         return mayApproximate
-                && spec.keys().stream().anyMatch(key -> key.type().sameTypeAs(SqlType.FLOAT8))
+                && (spec.keys().isEmpty()
+                        || spec.keys().stream()
+                                .anyMatch(key -> key.type().sameTypeAs(SqlType.FLOAT8)))
                 && !spec.hasLimitAbove(SearchEffort.CANDIDATES_MAX)
-                && Nodes.any(
-                        sort.getInput(),
-                        each ->
-                                Nodes.operator(each) instanceof Rel.Project project
-                                        && project.expressions().stream()
-                                                .anyMatch(VectorPath::isDistance));
+                && Nodes.any(sort.getInput(), Implementations::computesDistance);
+    }
+
+    private static boolean computesDistance(RelNode node) {
+        return switch (Nodes.operator(node)) {
+            case Rel.Project project ->
+                    project.expressions().stream().anyMatch(VectorPath::isDistance);
+            case Rel.Window window ->
+                    window.order().stream().anyMatch(each -> VectorPath.isDistance(each.key()));
+            case null, default -> false;
+        };
     }
 
     private List<PhysicalOperator> aggregates(RelNode node, Rel.Aggregate aggregate) {

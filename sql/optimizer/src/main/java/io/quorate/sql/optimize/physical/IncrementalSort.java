@@ -115,6 +115,7 @@ record IncrementalSort(Sort node, SortSpec spec, int presorted, boolean isSearch
                         isBounded ? builder.compileOptional(spec.limit()) : null,
                         isBounded ? builder.compileOptional(spec.offset()) : null,
                         below.rows());
-        return new PresortedLimit(node, spec, isSearch).finish(sort, input, builder);
+        return new PresortedLimit(node, spec, isSearch)
+                .finish(required, new PlanOutput(sort, input.columns()), builder);
     }
 }

@@ -85,7 +85,7 @@ record JoinSides(
                 }
             }
         }
-        return new Requirement(order, outerFraction(required), required.accuracy())
+        return new Requirement(order, outerFraction(required), required.accuracy().withoutPage())
                 .mapKeys(key -> Exprs.shift(key, -first));
     }
 

@@ -24,7 +24,9 @@ record LateralJoin(RelNode node, Rel.Lateral lateral) implements PhysicalOperato
 
     @Override
     public @Nullable List<Requirement> requirements(Requirement required) {
-        return required.isWithin(Nodes.width(node.getInput(0))) ? List.of(required) : null;
+        return required.isWithin(Nodes.width(node.getInput(0)))
+                ? List.of(required.withoutPage())
+                : null;
     }
 
     @Override

@@ -63,7 +63,8 @@ record MergeAppend(RelNode node) implements PhysicalOperator {
         }
         int branches = branches(node).size();
         // The sort of a branch must know whether it may be approximate.
-        Requirement ofBranch = required.mayBeByDistance() ? required : required.unordered();
+        Requirement ofBranch =
+                required.isApproximate() ? required.withoutPage() : required.unordered();
         return required.sortKeys() == null
                         || (branches > LONG_BRANCHES_MAX && rowsRead(required) > ROWS_MAX)
                 ? null

@@ -5,18 +5,17 @@ import io.quorate.sql.optimize.distribute.BranchLimits;
 import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.distribute.RegionPushdown;
 import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.physical.nearest.LateRows;
 import io.quorate.sql.optimize.physical.operator.Accuracy;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.physical.operator.PlanOutput;
 import io.quorate.sql.optimize.physical.operator.Requirement;
-import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.optimize.rel.SortSpec;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
-import org.apache.calcite.rel.core.Filter;
 import org.apache.calcite.rel.core.Sort;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +57,7 @@ record PresortedLimit(Sort node, SortSpec spec, boolean isSearch) implements Phy
     /// The requirement on an input that has the whole order.
     Requirement ofInput(Requirement required) {
         if (spec.limit() == null) {
-            return new Requirement(
-                    spec.order(), required.fraction(), accuracyWithoutLimit(required));
+            return new Requirement(spec.order(), required.fraction(), accuracy(required));
         }
         // All pages of a search get the plan of the first. An exact page after an approximate one
         // would repeat rows.
@@ -67,27 +65,15 @@ record PresortedLimit(Sort node, SortSpec spec, boolean isSearch) implements Phy
         return new Requirement(
                 spec.order(),
                 costed.fractionRead(Metadata.rows(node.getInput())),
-                accuracyWithLimit());
+                accuracy(required));
     }
 
-    private Accuracy accuracyWithoutLimit(Requirement required) {
-        if (!isSearch || !required.admitsApproximation()) {
-            return Accuracy.EXACT;
+    /// Without a LIMIT of its own, a sort is approximate only for a LIMIT above it.
+    private Accuracy accuracy(Requirement required) {
+        if (isSearch && spec.limit() != null) {
+            return Accuracy.ofLimit(spec.limit(), spec.offset());
         }
-        return required.isOrdered() ? required.accuracy() : Accuracy.APPROXIMATE;
-    }
-
-    /// A scan fills the LIMIT by itself, unless a join or filter above it drops rows. Only the late
-    /// rows can fill it then.
-    private Accuracy accuracyWithLimit() {
-        if (!isSearch) {
-            return Accuracy.EXACT;
-        }
-        return Nodes.any(
-                        node.getInput(),
-                        each -> each instanceof Filter || each.getInputs().size() > 1)
-                ? Accuracy.RESORTED
-                : Accuracy.APPROXIMATE;
+        return isSearch && spec.offset() == null ? required.accuracy() : Accuracy.EXACT;
     }
 
     @Override
@@ -97,17 +83,21 @@ record PresortedLimit(Sort node, SortSpec spec, boolean isSearch) implements Phy
 
     @Override
     public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
-        PlanOutput input = inputs.getFirst();
-        return spec.isLimited() ? finish(builder.asIs(input), input, builder) : input;
+        return finish(required, inputs.getFirst(), builder);
     }
 
-    /// Applies the LIMIT and OFFSET to a plan with the columns of `input`, and sorts any late rows
-    /// into place.
-    PlanOutput finish(PlanNode ordered, PlanOutput input, PlanBuilder builder) {
+    /// Applies the LIMIT and OFFSET to an ordered plan, and sorts any late rows into place. An
+    /// operator above that has asked for an approximate order does so itself.
+    PlanOutput finish(Requirement required, PlanOutput input, PlanBuilder builder) {
+        if (!spec.isLimited()) {
+            return required.isOrdered()
+                    ? input
+                    : LateRows.sorted(input, spec.order(), accuracy(required), builder);
+        }
         double rows = Metadata.rows(node);
-        PlanNode limited = limited(ordered, spec, rows, builder);
+        PlanNode limited = limited(builder.asIs(input), spec, rows, builder);
         return new PlanOutput(
-                spec.limit() != null && accuracyWithLimit() == Accuracy.RESORTED
+                isSearch && LateRows.occurIn(limited)
                         ? new PlanNode.Sort(limited, input.mapKeys(spec.keys()), rows)
                         : limited,
                 input.columns());

@@ -67,8 +67,8 @@ record SemiJoinLookup(JoinSides sides, List<Expr> keys, Lookup lookup) implement
             return null;
         }
         return lookup.inputs(keyRows(required)).isEmpty()
-                ? List.of(required)
-                : List.of(required, Requirement.NONE);
+                ? List.of(required.unordered())
+                : List.of(required.unordered(), Requirement.NONE);
     }
 
     @Override

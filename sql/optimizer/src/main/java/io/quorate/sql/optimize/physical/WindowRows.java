@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.WindowCall;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.physical.nearest.LateRows;
 import io.quorate.sql.optimize.physical.operator.Accuracy;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
@@ -64,18 +65,22 @@ record WindowRows(RelNode node, Rel.Window window, Mode mode) implements Physica
     public @Nullable List<Requirement> requirements(Requirement required) {
         if (mode == Mode.PRESORTED) {
             List<Order> order = inputOrder(required);
-            Accuracy accuracy =
-                    required.admitsApproximation() && looksNearby()
-                            ? Accuracy.APPROXIMATE
-                            : Accuracy.EXACT;
             return order == null
                     ? null
-                    : List.of(new Requirement(order, fraction(required), accuracy));
+                    : List.of(new Requirement(order, fraction(required), accuracy(required)));
         }
         List<Order> own = mode == Mode.SORTING ? ownOrder(window) : List.of();
         return Collections.indexOfSubList(own, required.order()) == 0
                 ? List.of(Requirement.NONE)
                 : null;
+    }
+
+    /// The calls need their rows in order. A vector index can supply those only for a known page,
+    /// which is then sorted below the window.
+    private Accuracy accuracy(Requirement required) {
+        return mode == Mode.PRESORTED && required.accuracy().page() != null && looksNearby()
+                ? required.accuracy()
+                : Accuracy.EXACT;
     }
 
     /// An order that both the window and the requirement accept; null if there is none.
@@ -130,12 +135,20 @@ record WindowRows(RelNode node, Rel.Window window, Mode mode) implements Physica
 
     @Override
     public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
-        return build(inputs.getFirst(), null, builder);
+        return build(required, inputs.getFirst(), null, builder);
     }
 
     PlanOutput build(
-            PlanOutput rows, PlanNode.@Nullable RunCondition runCondition, PlanBuilder builder) {
-        PlanNode input = builder.inOrder(rows);
+            Requirement required,
+            PlanOutput rows,
+            PlanNode.@Nullable RunCondition runCondition,
+            PlanBuilder builder) {
+        List<Order> order = inputOrder(required);
+        PlanNode input =
+                builder.inOrder(
+                        order == null
+                                ? rows
+                                : LateRows.sorted(rows, order, accuracy(required), builder));
         List<PlanNode.FramedCall> calls = new ArrayList<>();
         for (WindowCall call : window.calls()) {
             calls.add(

@@ -144,6 +144,20 @@ final class IndexSearchTest {
         }
     }
 
+    @Test
+    void aCursorLocksOnlyTheRowsThatItHasFetched(QuorateCluster cluster) throws SQLException {
+        List<String> nearest = query(connection, PLAIN + 5);
+        try (Connection other = cluster.dataSource(3).getConnection()) {
+            use(other, SIZES.getLast());
+            connection.setAutoCommit(false);
+            execute(connection, "DECLARE c CURSOR FOR " + PLAIN + "5 FOR UPDATE");
+            assertThat(query(connection, "FETCH 2 FROM c")).isEqualTo(nearest.subList(0, 2));
+            assertThat(query(other, PLAIN + "3 FOR UPDATE SKIP LOCKED"))
+                    .isEqualTo(nearest.subList(2, 5));
+            connection.rollback();
+        }
+    }
+
     private void assertCheapAndRight(String form) throws SQLException {
         String limited = (form.contains(":k") ? form : form + " LIMIT :k").replace(":q", QUERY);
         for (int rows : SIZES) {

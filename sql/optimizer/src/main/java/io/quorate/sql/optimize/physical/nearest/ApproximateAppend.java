@@ -34,7 +34,7 @@ public record ApproximateAppend(RelNode node, List<RelNode> branches) implements
     public @Nullable List<Requirement> requirements(Requirement required) {
         return required.isOrdered() && !(required.isApproximate() && required.mayBeByDistance())
                 ? null
-                : Collections.nCopies(inputs(required).size(), required);
+                : Collections.nCopies(inputs(required).size(), required.withoutPage());
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.Selectivities;
-import io.quorate.sql.optimize.physical.operator.Accuracy;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.physical.operator.PlanOutput;
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the rows that a vector index finds, in the order of their distances.
+/// Reads the rows of a table through a vector index, in the approximate order of their distances.
 public record VectorScan(LogicalScan scan, VectorPath path) implements PhysicalOperator {
     @Override
     public List<RelNode> inputs() {
@@ -75,8 +74,7 @@ public record VectorScan(LogicalScan scan, VectorPath path) implements PhysicalO
                         builder.compile(path.indexed()),
                         builder.compile(query(required)),
                         read.filter(measurable(), builder.compiler()),
-                        new BoundFinder(path, query(required)).compile(builder),
-                        required.accuracy() == Accuracy.RESORTED);
+                        new BoundFinder(path, query(required)).compile(builder));
         // The filter keeps the conjuncts that the index's predicate implies: a posting may be
         // outdated.
         return PlanOutput.of(

@@ -1,5 +1,6 @@
-/// Plans searches of vector indexes. They deliver an *approximate* order: the rows are sorted, but
-/// some may be missing. So only an operator that wants just the first rows may ask for one.
+/// Plans searches of vector indexes. They deliver an *approximate* order: all rows come, but a few
+/// *late* ones follow farther rows. So only an operator that keeps just one page of the rows may ask
+/// for such an order, and it sorts that page.
 @NullMarked
 package io.quorate.sql.optimize.physical.nearest;
 

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// @param order over the input's row; empty if any will do
 /// @param fraction how much of the input is expected to be read, above 0 and at most 1. A LIMIT makes it
 ///     small, which favours plans that return their first rows early
-/// @param accuracy whether a vector index may supply that order
+/// @param accuracy whether a vector index may supply that order or, without one, the order of a sort or window below
 public record Requirement(List<Order> order, double fraction, Accuracy accuracy) {
     /// All rows, in any order.
     public static final Requirement NONE = new Requirement(List.of(), 1);
 
     public Requirement {
-        accuracy = order.isEmpty() ? Accuracy.EXACT : accuracy;
+        accuracy = order.isEmpty() && accuracy.page() == null ? Accuracy.EXACT : accuracy;
     }
 
     public Requirement(List<Order> order, double fraction) {
@@ -37,12 +37,12 @@ public record Requirement(List<Order> order, double fraction, Accuracy accuracy)
     }
 
     public boolean isApproximate() {
-        return accuracy != Accuracy.EXACT;
+        return accuracy.isApproximate();
     }
 
-    /// Whether an operator that orders the rows itself may take them from a vector index.
-    public boolean admitsApproximation() {
-        return isOrdered() ? isApproximate() : fraction < 1;
+    /// Returns this requirement for the input of an operator that drops, adds or merges rows.
+    public Requirement withoutPage() {
+        return new Requirement(order, fraction, accuracy.withoutPage());
     }
 
     /// Whether the order has one key, which could be a distance with the nearest rows first.
