@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Calls a service on several nodes in parallel, under one deadline.
@@ -30,8 +32,20 @@ import org.jspecify.annotations.Nullable;
 public record Broadcast<Q, R>(
         Env env, Service<Q, R> service, long timeoutNanos, @Nullable Function<Q, R> local) {
 
+    private static final ScopedValue<Set<NodeId>> PERMITTED = ScopedValue.newInstance();
+
     public Broadcast(Env env, Service<Q, R> service, long timeoutNanos) {
         this(env, service, timeoutNanos, null);
+    }
+
+    /// Runs work whose broadcasts call no other peers than these. The rest count as silent.
+    public static <T> T among(Set<NodeId> peers, Supplier<T> work) {
+        return ScopedValue.where(PERMITTED, peers).call(work::get);
+    }
+
+    /// Whether the calling thread may have a reply of this node; see [#among].
+    public boolean permits(NodeId node) {
+        return !PERMITTED.isBound() || node.equals(env.node()) || PERMITTED.get().contains(node);
     }
 
     public SortedMap<NodeId, R> ask(Collection<NodeId> nodes, Q request) {
@@ -53,7 +67,9 @@ public record Broadcast<Q, R>(
         return gather(requests, _ -> false);
     }
 
-    private SortedMap<NodeId, R> gather(SortedMap<NodeId, Q> requests, Predicate<R> suffices) {
+    private SortedMap<NodeId, R> gather(SortedMap<NodeId, Q> wanted, Predicate<R> suffices) {
+        SortedMap<NodeId, Q> requests = new TreeMap<>(wanted);
+        requests.keySet().removeIf(node -> !permits(node));
         long deadlineNanos = env.clock().nanos() + Slack.stretch(env, timeoutNanos);
         Map<NodeId, R> replies = new ConcurrentHashMap<>();
         AtomicInteger pending = new AtomicInteger(requests.size());

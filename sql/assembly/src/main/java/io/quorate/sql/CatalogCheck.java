@@ -9,6 +9,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -16,8 +17,8 @@ import java.util.function.Supplier;
 /// majority. Thread-safe.
 ///
 /// A node without a lease cannot tell dead peers from a partition behind which a privilege has been
-/// revoked. But the reader gets records only from the nodes that answer, so it suffices that none of
-/// those knows a newer catalog.
+/// revoked. So the reader gets records only from the nodes that have just answered that they know no
+/// newer catalog, even if the partition heals while it reads.
 final class CatalogCheck {
     private static final long CALL_NANOS = 1_000_000_000L;
 
@@ -39,26 +40,19 @@ final class CatalogCheck {
 
     /// See [QuorateSql#readRecords].
     <T> T read(Function<Boolean, T> read) {
-        boolean isConfirmed = check();
-        T result = read.apply(isConfirmed);
-        // A partition may have healed meanwhile, so that nodes with a newer catalog have answered.
-        return !isConfirmed && check() ? read.apply(true) : result;
-    }
-
-    /// Returns true if the catalog is confirmed, and false if no node that answers has a newer one.
-    private boolean check() {
         Catalog known = schemas.catalog();
         if (schemas.leases().isLeased(known)) {
-            return true;
+            return read.apply(true);
         }
-        if (ClusterFeature.CATALOG_VERSIONS.isActive(env)
-                && new Broadcast<>(env, SERVICE, CALL_NANOS)
-                        .ask(nodes.get(), true).values().stream()
-                                .allMatch(version -> version <= known.version())) {
-            return false;
+        if (ClusterFeature.CATALOG_VERSIONS.isActive(env)) {
+            Map<NodeId, Long> versions =
+                    new Broadcast<>(env, SERVICE, CALL_NANOS).ask(nodes.get(), true);
+            if (versions.values().stream().allMatch(version -> version <= known.version())) {
+                return Broadcast.among(versions.keySet(), () -> read.apply(false));
+            }
         }
         schemas.refresh();
-        return true;
+        return read.apply(true);
     }
 
     private static long versionOf(SchemaManager schemas) {

@@ -378,7 +378,7 @@ public final class QuorateSql
     /// Throws CANNOT_CONNECT_NOW if the catalog is outdated and cannot be renewed.
     ///
     /// @param read takes true if the cluster has confirmed the catalog, and false if it is only the
-    ///     newest among the nodes that answer. It may run twice, and then its first result is dropped
+    ///     newest among the nodes that answer. Then its thread gets no records from the other nodes
     public <T> T readRecords(Function<Boolean, T> read) {
         return catalogCheck.read(read);
     }

@@ -7,6 +7,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -31,14 +32,18 @@ final class NodeLists<Q, T> {
 
     /// Asks once for all statements that wait at the same time. A list can take megabytes, so a copy for each could fill the heap.
     Supplier<Stream<T>> shared(Q question) {
-        SharedRounds<List<T>> rounds =
-                new SharedRounds<>(env, Integer.MAX_VALUE, _ -> ask(question).toList());
+        SharedRounds<Map<NodeId, List<T>>> rounds =
+                new SharedRounds<>(
+                        env, Integer.MAX_VALUE, _ -> broadcast.ask(nodes.get(), question));
         return () -> {
-            SharedRounds.Share<List<T>> share = rounds.join();
+            SharedRounds.Share<Map<NodeId, List<T>>> share = rounds.join();
             if (share == null) {
                 throw Cancellation.error();
             }
-            return share.result().stream();
+            // Another caller may have run the round, and asked more nodes than this one may.
+            return share.result().entrySet().stream()
+                    .filter(reply -> broadcast.permits(reply.getKey()))
+                    .flatMap(reply -> reply.getValue().stream());
         };
     }
 

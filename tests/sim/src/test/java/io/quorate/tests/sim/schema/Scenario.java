@@ -275,7 +275,8 @@ public final class Scenario implements AutoCloseable {
             return lastError;
         }
 
-        private String execute(String script) {
+        /// As [#query], for a caller that already runs on the gateway's thread.
+        public String execute(String script) {
             try {
                 String rows = "";
                 for (String statement : script.split("; ", -1)) {

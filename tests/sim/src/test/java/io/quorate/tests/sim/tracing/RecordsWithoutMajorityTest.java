@@ -3,12 +3,12 @@ package io.quorate.tests.sim.tracing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Tasks;
 import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -19,6 +19,15 @@ import org.junit.jupiter.api.Test;
 final class RecordsWithoutMajorityTest {
     private static final String OTHERS_ERRORS =
             "SELECT sqlstate FROM quorate_slow_statement_history('-infinity', 'infinity') WHERE query ~ 'payroll'";
+
+    /// The runs of the failed statement in the history, and the nodes whose latest records show it.
+    private static final String FAILURES =
+            """
+            SELECT (SELECT sum(runs) FROM quorate_slow_statement_history('-infinity', 'infinity') WHERE query ~ 'payroll')
+                || ' / ' || (SELECT string_agg(DISTINCT node::text, ',') FROM quorate_internal.slow_statements WHERE query ~ 'payroll')
+            """;
+
+    private static final Duration RECONNECTION = Duration.ofSeconds(3);
 
     private record Reader() implements InternalClient {
         @Override
@@ -60,25 +69,33 @@ final class RecordsWithoutMajorityTest {
     }
 
     @Test
-    void aMissedRevokeHoldsForAReadingDuringWhichThePartitionHeals() {
+    void aNodeThatMissedTheCheckShowsNoRecordsWhileThePartitionHeals() {
         try (Scenario scenario = new Scenario()) {
             Connection admin = scenario.connect(1);
+            for (int node : List.of(1, 3)) {
+                scenario.world.run(
+                        scenario.machine(node).env(),
+                        () -> scenario.engine(node).startHistory(() -> false));
+                assertThat(scenario.connect(node).query("TABLE payroll")).contains("42P01");
+            }
             admin.run("CREATE ROLE agent LOGIN IN ROLE pg_monitor");
+            Connection reader = scenario.logIn(3, "quorate", Map.of(), new Reader());
             cutOffNode3(scenario);
             admin.run("REVOKE pg_monitor FROM agent");
-            List<Boolean> readsAsMonitor = new ArrayList<>();
+            Tasks tasks = scenario.machine(3).env().tasks();
 
-            boolean isShown =
+            String shown =
                     read(
                             scenario,
                             _ -> {
-                                readsAsMonitor.add(scenario.engine(3).isMonitor("agent"));
                                 scenario.world.network().heal();
-                                return readsAsMonitor.getLast();
+                                tasks.sleepNanos(RECONNECTION.toNanos());
+                                return reader.execute(FAILURES);
                             });
 
-            assertThat(isShown).isFalse();
-            assertThat(readsAsMonitor).containsExactly(true, false);
+            assertThat(shown).isEqualTo("1 / 3");
+            String confirmed = read(scenario, _ -> reader.execute(FAILURES));
+            assertThat(confirmed).isEqualTo("2 / 1,3");
         }
     }
 
@@ -93,7 +110,7 @@ final class RecordsWithoutMajorityTest {
         return read(scenario, isConfirmed -> isConfirmed);
     }
 
-    private static boolean read(Scenario scenario, Function<Boolean, Boolean> reading) {
+    private static <T> T read(Scenario scenario, Function<Boolean, T> reading) {
         return scenario.world.call(
                 scenario.machine(3).env(), () -> scenario.engine(3).readRecords(reading));
     }
