@@ -99,6 +99,45 @@ final class ExtensionFunctionsTest {
         assertThat(last(session, STATE)).isEqualTo("s|NULL");
     }
 
+    @Test
+    void aDefinitionsCallOnConstantsNeedsThePrivilege() {
+        Statements.run(
+                session,
+                """
+                CREATE EXTENSION pgcrypto; CREATE ROLE guest;
+                CREATE DOMAIN hashable AS text CHECK (digest(VALUE, 'md5') <> '');
+                CREATE TABLE checked (a bytea CHECK (a <> digest('a', 'md5')));
+                CREATE TABLE computed (a int, b bytea GENERATED ALWAYS AS (digest('a', 'md5')) STORED);
+                CREATE TABLE partial (a int, b bytea);
+                CREATE UNIQUE INDEX ON partial (a) WHERE b <> digest('a', 'md5');
+                GRANT ALL ON checked, computed, partial TO guest;
+                REVOKE ALL ON FUNCTION digest(text, text) FROM PUBLIC; SET ROLE guest
+                """);
+        List<String> statements =
+                List.of(
+                        "SELECT 'a'::hashable",
+                        "SELECT '{a}'::hashable[]",
+                        "INSERT INTO checked VALUES ('b')",
+                        "INSERT INTO computed VALUES (1)",
+                        "INSERT INTO partial VALUES (1, 'b')");
+        assertThat(statements)
+                .allSatisfy(sql ->
+                        assertThat(Statements.answer(session, sql).getFirst())
+                                .isEqualTo("ERROR 42501: permission denied for function digest"));
+
+        Statements.run(session, "RESET ROLE; GRANT ALL ON FUNCTION digest(text, text) TO guest");
+        Statements.run(session, "SET ROLE guest");
+        statements.forEach(sql -> Statements.run(session, sql));
+        Statements.run(
+                session,
+                "INSERT INTO partial VALUES (1, 'c') ON CONFLICT (a) WHERE b <> digest('a', 'md5') DO NOTHING");
+        assertThat(
+                        Statements.answer(
+                                session,
+                                "EXPLAIN SELECT b FROM partial WHERE a = 1 AND b <> digest('a', 'md5')"))
+                .anyMatch(line -> line.contains("partial_a_idx"));
+    }
+
     /// Release 0.5.0 showed these functions in `pg_catalog`, so the outlines that it stored lack them.
     @Test
     void aStandbysOutlineHasOnlyTheFunctionsWithOtherPrivileges() {
@@ -127,6 +166,7 @@ final class ExtensionFunctionsTest {
                 List.of(
                         "CREATE INDEX ON secret (digest(a, 'SHA3-256'))",
                         "ALTER TABLE secret ADD CHECK (hmac(a::bytea, 'k', 'sha-1'::text) <> '')",
+                        "ALTER TABLE secret ALTER a SET DEFAULT digest('', 'sm3'::varchar)",
                         "ALTER TABLE secret ALTER b SET DEFAULT gen_salt('sha512crypt', 5000)",
                         "CREATE VIEW new AS SELECT crypt(a, '$5$salt') FROM secret");
         assertThat(definitions)

@@ -37,11 +37,15 @@ public final class ExprVersions {
         int function = call.callee().oid();
         int position = LaterAlgorithms.selector(function);
         if (position >= 0
-                && call.children().get(position) instanceof Expr.Constant constant
+                && withoutCasts(call.children().get(position)) instanceof Expr.Constant constant
                 && constant.value() instanceof String value
                 && LaterAlgorithms.isSelected(function, value)) {
             required.add(LaterAlgorithms.SINCE, "this algorithm of " + call.callee().name());
         }
+    }
+
+    private static Expr withoutCasts(Expr expr) {
+        return expr instanceof Expr.Cast cast ? withoutCasts(cast.operand()) : expr;
     }
 
     public static void add(Routine function, RequiredVersion required) {

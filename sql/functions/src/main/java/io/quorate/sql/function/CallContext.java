@@ -100,6 +100,9 @@ public interface CallContext {
     /// without a session, such as constant folding, has no role to check.
     default void requireExecute(int oid) {}
 
+    /// Leaves the call to the statement's run, by throwing in work without a session.
+    default void requireSession() {}
+
     /// Runs a query for a built-in function. It sees what the calling statement sees, and cannot write.
     ///
     /// @param columns the types that it must return

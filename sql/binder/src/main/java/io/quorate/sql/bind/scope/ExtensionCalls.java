@@ -52,7 +52,7 @@ public final class ExtensionCalls {
                 callee.returnsSet(),
                 attributes.volatility(),
                 new AlteredImplementation(
-                        checksCaller ? checking(callee) : callee.implementation(),
+                        checksCaller ? checking(callee, place) : callee.implementation(),
                         attributes.cost(),
                         isPortable));
     }
@@ -66,8 +66,13 @@ public final class ExtensionCalls {
                         .noneMatch(grant -> grant.grantee() == RightsDescriptor.PUBLIC);
     }
 
-    private static Implementation checking(Callee callee) {
+    /// Folding a cast to a domain would run its checks for no role, so a call in a check is never
+    /// folded. One in an index may be, since that only matches the index with a query.
+    private static Implementation checking(Callee callee, Place place) {
         return (context, arguments) -> {
+            if (place == Place.CHECK) {
+                context.requireSession();
+            }
             context.requireExecute(callee.oid());
             return callee.implementation().call(context, arguments);
         };

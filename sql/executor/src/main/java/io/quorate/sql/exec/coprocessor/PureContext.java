@@ -61,6 +61,11 @@ public final class PureContext implements CallContext {
     }
 
     @Override
+    public void requireSession() {
+        throw noSession();
+    }
+
+    @Override
     public void takeCpuSlot() {
         throw noSession();
     }
