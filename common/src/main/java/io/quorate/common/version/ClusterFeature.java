@@ -38,6 +38,7 @@ public enum ClusterFeature {
             6,
             "a lock message that names the newest schema version, or that the host sends unasked"),
     TIMED_ANNOUNCEMENTS(6, "an announcement of a schema version that carries timestamps"),
+    CTYPE_RULES(6, "the C library's character classes with the order of code points"),
     ;
 
     private final int since;

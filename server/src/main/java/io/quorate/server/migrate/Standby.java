@@ -73,7 +73,7 @@ public final class Standby {
                                 .accept(
                                         "WARNING: "
                                                 + object
-                                                + " sorts differently than on the primary; detach and drop the standby, and create it again"));
+                                                + " sorts differently or has other character classes than on the primary; detach and drop the standby, and create it again"));
         incompleteTables(move.from())
                 .forEach(table ->
                         move.out()

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What in a Quorate database has the locale rules from before cluster version 5. A dump has only
-/// the names of locales, and no catalog shows the rules, so they are told by their character classes.
+/// What in a Quorate database has the locale rules from before cluster version 5, or 6 for `C.UTF-8`. A dump has only
+/// the names of locales, and no catalog shows the rules, so they are told by their character classes and case mapping.
 ///
 /// @param collations their qualified names, as a dump writes them
 public record OlderLocales(boolean hasOlderDatabase, Set<String> collations) {
@@ -19,15 +19,20 @@ public record OlderLocales(boolean hasOlderDatabase, Set<String> collations) {
 
     private static final String OLDER_DATABASE =
             """
-            SELECT 1 FROM pg_database WHERE datname = current_database() AND datcollversion IS NOT NULL
-                AND NOT jsonb_path_match('"¿"', '$ like_regex "[[:punct:]]"')
+            SELECT 1 FROM pg_database WHERE datname = current_database() AND CASE
+                WHEN datcollversion IS NULL THEN upper(datctype) NOT IN ('C', 'POSIX') AND upper('ß') = 'SS'
+                ELSE NOT jsonb_path_match('"¿"', '$ like_regex "[[:punct:]]"') END
             """;
 
     private static final String LIBC_COLLATIONS =
             """
             SELECT format('%I.%I', nspname, collname) FROM pg_collation JOIN pg_namespace n ON n.oid = collnamespace
-            WHERE nspname <> 'pg_catalog' AND collprovider = 'c' AND collversion IS NOT NULL
+            WHERE nspname <> 'pg_catalog' AND collprovider = 'c' AND upper(collctype) NOT IN ('C', 'POSIX')
             """;
+
+    /// Only the C library's classes have `€` as punctuation and the no-break space as no space.
+    private static final String OLDER_COLLATION =
+            "SELECT 1 WHERE '€' COLLATE %1$s !~ '[[:punct:]]' OR chr(160) COLLATE %1$s ~ '[[:space:]]'";
 
     /// Finds none in PostgreSQL.
     public static OlderLocales of(SqlClient side) throws SQLException {
@@ -36,7 +41,7 @@ public record OlderLocales(boolean hasOlderDatabase, Set<String> collations) {
         }
         Set<String> collations = new TreeSet<>();
         for (String name : side.column(LIBC_COLLATIONS)) {
-            if (side.exists("SELECT 1 WHERE '$' COLLATE " + name + " !~ '[[:punct:]]'")) {
+            if (side.exists(OLDER_COLLATION.formatted(name))) {
                 collations.add(name);
             }
         }

@@ -85,7 +85,7 @@ public record DeclaredType(
         DeclaredType own = of(column);
         return column instanceof SystemView.SystemColumn
                         && Collation.appliesTo(column.type())
-                        && schema.defaultLocale() != null
+                        && schema.hasLocaleRules()
                 ? of(0, Collation.C)
                 : own.ofType(column.type(), schema);
     }
@@ -94,7 +94,7 @@ public record DeclaredType(
     public DeclaredType ofType(SqlType type, Schema schema) {
         return CollationFunction.scalar(type).kind() == TypeKind.NAME
                         && collation.equals(Derivation.DEFAULT)
-                        && schema.defaultLocale() != null
+                        && schema.hasLocaleRules()
                 ? withCollation(Derivation.implicit(Collation.C))
                 : this;
     }
@@ -166,7 +166,7 @@ public record DeclaredType(
     /// Whether a value of this type, or a field at any depth, has an ICU collation or another order than its type.
     public boolean hasLocale(SqlType type, Schema schema) {
         return hidesLocale
-                || Collations.differ(type, collation.result(), null, schema)
+                || Collations.differInOrder(type, collation.result(), null, schema)
                 || fieldsOf(Objects.requireNonNullElse(type.element(), type), schema).stream()
                         .anyMatch(field -> field.declared().hasLocale(field.type(), schema));
     }

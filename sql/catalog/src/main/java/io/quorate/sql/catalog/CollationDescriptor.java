@@ -10,7 +10,7 @@ import io.quorate.sql.type.collation.LibcLocales;
 ///
 /// @param isIcu false for the provider `libc`
 /// @param locale empty for the default collation
-/// @param followsGlibc see [IcuLocale.Kind#GLIBC]
+/// @param followsGlibc see [IcuLocale.Kind#GLIBC] and [#followsCtype]
 public record CollationDescriptor(
         long oid,
         String schema,
@@ -40,6 +40,11 @@ public record CollationDescriptor(
                 locale,
                 isNondeterministic,
                 order != null && order.followsGlibc());
+    }
+
+    /// Whether it has the order of code points, but the C library's character classes and case mapping.
+    public boolean followsCtype() {
+        return followsGlibc && LibcLocales.of(locale, true) == null;
     }
 
     public Collation collation() {

@@ -326,6 +326,13 @@ public final class Schema {
         return database == null ? null : database.locale().locale();
     }
 
+    /// Whether its default collation has a locale's order or the C library's classes, unlike `"C"`.
+    public boolean hasLocaleRules() {
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        return database != null
+                && (database.locale().locale() != null || database.locale().followsCtype());
+    }
+
     /// Its publications and replica identities; none if the database has been dropped.
     public Replication replication() {
         DatabaseDescriptor database = catalog.database(databaseOid);

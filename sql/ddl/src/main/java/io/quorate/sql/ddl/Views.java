@@ -353,7 +353,7 @@ final class Views {
                                 + " to "
                                 + now.type().format());
             }
-            if (Collations.differ(old.type(), old.collation(), now.collation(), schema)) {
+            if (Collations.differInOrder(old.type(), old.collation(), now.collation(), schema)) {
                 throw new QuorateException(
                         ErrorCode.INVALID_TABLE_DEFINITION,
                         "cannot change collation of view column \"%s\" from \"%s\" to \"%s\""

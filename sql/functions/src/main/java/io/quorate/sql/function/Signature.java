@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param collation that the arguments of a user's routine derive; null for the default
 /// @param domains for each argument of a user's routine, the oid of its domain or 0; empty if none is known
-/// @param classes those of the call's regular expressions
+/// @param classes those of the call's regular expressions or case mapping
 /// @param isRevised whether the call is of the function's [variant][Revisions]
 public record Signature(
         List<SqlType> argumentTypes,

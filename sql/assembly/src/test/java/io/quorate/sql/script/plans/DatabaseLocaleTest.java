@@ -38,7 +38,7 @@ final class DatabaseLocaleTest {
     void theOptionsOfEachProviderChooseOrderAndCaseMapping() {
         Map<String, String> expected = new LinkedHashMap<>();
         expected.put("LOCALE_PROVIDER = libc LOCALE = 'en_US.UTF-8'", "aäBz|ßI|c|en_US.UTF-8|NULL");
-        expected.put("LC_COLLATE = 'C' LC_CTYPE = 'en_US.utf8'", "Bazä|SSI|c|C|NULL");
+        expected.put("LC_COLLATE = 'C' LC_CTYPE = 'en_US.utf8'", "Bazä|ßI|c|C|NULL");
         expected.put("LOCALE = 'tr_TR.UTF-8'", "aäBz|SSİ|c|tr_TR.UTF-8|NULL");
         expected.put("LOCALE = 'Swedish_Sweden.1252'", "aBzä|ßI|c|Swedish_Sweden.1252|NULL");
         expected.put(

@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LocaleUpgradeTest {
     private static final String TRAITS =
             "SELECT 'a c' > 'ab' COLLATE %1$s, '$' COLLATE %1$s ~ '[[:punct:]]'";
+    private static final String LETTERS =
+            "SELECT 'é' COLLATE %1$s ~ '\\w', upper('ß' COLLATE %1$s)";
 
     private final LoneNode node = new LoneNode();
     private final QuorateSql engine;
@@ -44,6 +46,57 @@ final class LocaleUpgradeTest {
                     }
                 });
         node.follower().expectAllOfIt();
+    }
+
+    @Test
+    void cUtf8HasTheRulesOfTheCLibraryFromVersion6() {
+        node.setClusterVersion(5);
+        run("quorate", "CREATE DATABASE held LOCALE 'C.UTF-8'");
+        run("quorate", "CREATE COLLATION held (locale = 'C.UTF-8')");
+        node.setClusterVersion(6);
+        Map.of("fresh", "", "asked", " COLLATION_VERSION 'quorate 4'")
+                .forEach((name, option) ->
+                        run("quorate", "CREATE DATABASE " + name + " LOCALE 'C.UTF-8'" + option));
+        run("quorate", "CREATE COLLATION fresh (locale = 'C.UTF-8')");
+        run("quorate", "CREATE COLLATION asked (locale = 'C.UTF-8', version = 'quorate 4')");
+        Map.of("held", "\nf|SS", "asked", "\nf|SS", "fresh", "\nt|ß")
+                .forEach((name, letters) -> {
+                    String copy = name + "_copy";
+                    run("quorate", "CREATE DATABASE " + copy + " TEMPLATE " + name);
+                    run("quorate", "CREATE COLLATION " + copy + " FROM " + name);
+                    for (String each : List.of(name, copy)) {
+                        assertThat(run(each, LETTERS.formatted("\"default\""))).endsWith(letters);
+                        assertThat(run(each, LETTERS.formatted("\"C.utf8\""))).endsWith(letters);
+                        assertThat(run(each, LETTERS.formatted("\"C\""))).endsWith("\nf|SS");
+                        assertThat(run("quorate", LETTERS.formatted(each))).endsWith(letters);
+                    }
+                });
+        assertThat(run("quorate", LETTERS.formatted("\"default\""))).endsWith("\nf|SS");
+        node.follower().expectAllOfIt();
+    }
+
+    @Test
+    void aCopyWithAnotherCtypeIsComputedAgainAndKeepsItsIndexes() {
+        run(
+                "quorate",
+                """
+                CREATE TABLE t (a text PRIMARY KEY, loud text GENERATED ALWAYS AS (upper(a)) STORED); INSERT INTO t VALUES ('aß');
+                CREATE TABLE u (a text); CREATE INDEX by_upper ON u (upper(a)); INSERT INTO u VALUES ('aß')
+                """);
+        run("quorate", "CREATE DATABASE wide TEMPLATE quorate LC_CTYPE 'C.UTF-8'");
+        run("quorate", "CREATE DATABASE narrow TEMPLATE wide LOCALE 'C'");
+        Map.of("quorate", "ASS", "wide", "Aß", "narrow", "ASS")
+                .forEach((name, loud) -> {
+                    String search =
+                            "SELECT loud FROM t, u WHERE t.a LIKE 'a%' AND upper(u.a) = '"
+                                    + loud
+                                    + "'";
+                    String setUp =
+                            "ADMIN CHECK TABLE t; ADMIN CHECK TABLE u; SET enable_seqscan = off; ";
+                    assertThat(run(name, setUp + search)).endsWith("\n" + loud);
+                    assertThat(run(name, setUp + "EXPLAIN " + search))
+                            .contains("by_upper", "t_pkey");
+                });
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.quorate.sql.bind.resolve.ComparedLocales.Side;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.Signature;
@@ -18,6 +19,7 @@ import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Calls;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
@@ -249,14 +251,23 @@ public record CollatedCalls(Binding binding) {
     private Expr caseMapped(
             CollationFunction mapping, DeclaredType declared, Expr.Call call, int position) {
         Expr value = call.children().getFirst();
+        if (!Collation.appliesTo(value.type())) {
+            return call;
+        }
         IcuLocale locale =
-                Collation.appliesTo(value.type())
-                        ? new Derivations(binding)
-                                .locale(
-                                        declared.collation(),
-                                        call.callee().name() + "() function",
-                                        position)
-                        : null;
+                new Derivations(binding)
+                        .locale(
+                                declared.collation(),
+                                call.callee().name() + "() function",
+                                position);
+        if (mapping != CollationFunction.INITCAP
+                && Collations.followsCtype(
+                        declared.collation().result(), binding.context().schema())) {
+            return new Expr.Call(
+                    PatternClasses.rebound(call.callee(), CharClasses.GLIBC, binding.functions()),
+                    call.children(),
+                    call.type());
+        }
         return locale == null
                         || (mapping == CollationFunction.INITCAP && locale.hasSimpleCaseMapping())
                 ? call

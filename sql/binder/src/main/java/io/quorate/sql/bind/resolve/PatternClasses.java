@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Switches the calls that match regular expressions between ASCII classes and [those of a locale][UnicodePatterns].
 public enum PatternClasses {
-    /// Calls on text, which follow its collation.
+    /// Calls on text, which follow its collation. They include the variants of `upper` and `lower`.
     OF_TEXT,
     /// Calls of JSON paths, in which `like_regex` follows the database's locale.
     OF_PATHS;
@@ -143,7 +143,7 @@ public enum PatternClasses {
     }
 
     /// The function or operator with these classes, for the same types.
-    private static Callee rebound(Callee callee, CharClasses classes, Functions functions) {
+    static Callee rebound(Callee callee, CharClasses classes, Functions functions) {
         SqlOperator operator = callee.operator();
         List<SqlType> types = callee.argumentTypes();
         ResolvedOperator builtIn =

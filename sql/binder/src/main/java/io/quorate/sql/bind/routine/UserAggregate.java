@@ -6,18 +6,20 @@ import io.quorate.sql.bind.resolve.UserFunctions;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.Accumulator;
 import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.Signature;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -81,21 +83,29 @@ final class UserAggregate implements Accumulator {
                         stateType,
                         aggregation.initial());
         // The name tells calls under different locales apart.
-        IcuLocale locale = new Derivations(binding).localeOf(signature.collation());
+        String rules = rulesOf(signature.collation(), binding);
         AggregateFunction function =
                 new AggregateFunction(
                         (int) routine.oid(),
                         UserFunctions.qualifiedName(routine)
-                                + (Objects.equals(
-                                                locale, binding.context().schema().defaultLocale())
-                                        ? ""
-                                        : "@" + Objects.toString(locale, "C")),
+                                + (rules.equals(rulesOf(null, binding)) ? "" : "@" + rules),
                         signature.argumentTypes(),
                         false,
                         signature.resultType(),
                         -1,
                         (_, context) -> new UserAggregate(steps, context));
         return new ResolvedAggregate(function, signature.argumentTypes(), signature.resultType());
+    }
+
+    /// Names the order and the character classes of a collation.
+    ///
+    /// @param collation null for the default
+    private static String rulesOf(@Nullable Collation collation, Binding binding) {
+        CharClasses classes = Collations.codePointClasses(collation, binding.context().schema());
+        IcuLocale locale = new Derivations(binding).localeOf(collation);
+        return locale != null
+                ? locale.encoded().replace('\0', ' ')
+                : classes == CharClasses.DEFAULT ? "C" : classes.name();
     }
 
     @Override

@@ -536,7 +536,7 @@ public final class Binding {
 
     /// False while every expression so far has the default collation, and that has no locale.
     public boolean hasCollations() {
-        return hasCollations || context.schema().defaultLocale() != null;
+        return hasCollations || context.schema().hasLocaleRules();
     }
 
     /// Of a node that has been bound.

@@ -28,13 +28,16 @@ public final class Collations {
     /// That of `und-x-icu`, as in PostgreSQL. The other locales follow in the order of their names.
     private static final long FIRST_ICU_OID = 12_342;
 
+    /// That of the predefined `"C.utf8"`.
+    public static final long C_UTF8_OID = 12_341;
+
     private static final List<CollationDescriptor> BY_CODE_POINT =
             List.of(
                     byCodePoint(Collation.DEFAULT.oid(), "default", ""),
                     byCodePoint(Collation.C.oid(), "C", "C"),
                     byCodePoint(951, "POSIX", "POSIX"),
                     byCodePoint(12_340, "ucs_basic", "C"),
-                    byCodePoint(12_341, "C.utf8", "C.utf8"));
+                    byCodePoint(C_UTF8_OID, "C.utf8", "C.utf8"));
 
     private static final long UNICODE_FAST_OID = 6411;
     private static final Pattern C_UTF8 = Pattern.compile("(?i)C\\.utf-?8");
@@ -184,6 +187,9 @@ public final class Collations {
     ///
     /// @param collation null for the default
     public static CharClasses codePointClasses(@Nullable Collation collation, Schema schema) {
+        if (followsCtype(collation, schema)) {
+            return CharClasses.GLIBC;
+        }
         if (!schema.has(Difference.BUILTIN_LOCALE_CLASSES)) {
             return CharClasses.DEFAULT;
         }
@@ -200,8 +206,37 @@ public final class Collations {
                 : CharClasses.DEFAULT;
     }
 
-    /// As [Collation#conflict], for two columns of a type in this database.
+    /// Whether a collation has the order of code points, but the C library's character classes and case mapping.
+    /// Stored SQL refers to `"C.utf8"` by name, so that follows its database.
+    ///
+    /// @param collation null for the default
+    public static boolean followsCtype(@Nullable Collation collation, Schema schema) {
+        if (collation == null || collation.isDefault() || collation.oid() == C_UTF8_OID) {
+            return schema.hasLocaleRules() && schema.defaultLocale() == null;
+        }
+        CollationDescriptor own = schema.collation(collation.oid());
+        return own != null && own.followsCtype();
+    }
+
+    /// As [#codePointClasses], for a column.
+    ///
+    /// @param collation null for that of the type
+    public static CharClasses columnClasses(
+            SqlType type, @Nullable Collation collation, Schema schema) {
+        return collation == null && !Collation.followsDefault(type)
+                ? CharClasses.DEFAULT
+                : codePointClasses(collation, schema);
+    }
+
+    /// Whether two columns of a type differ in their order or their character classes.
     public static boolean differ(
+            SqlType type, @Nullable Collation one, @Nullable Collation other, Schema schema) {
+        return differInOrder(type, one, other, schema)
+                || columnClasses(type, one, schema) != columnClasses(type, other, schema);
+    }
+
+    /// As [Collation#conflict], for two columns of a type in this database.
+    public static boolean differInOrder(
             SqlType type, @Nullable Collation one, @Nullable Collation other, Schema schema) {
         return Collation.conflict(effective(type, one, schema), effective(type, other, schema));
     }

@@ -4,6 +4,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
@@ -64,10 +65,14 @@ public final class CatalogVersions {
 
     private void addObject(CatalogObject object) {
         switch (object) {
-            case DatabaseDescriptor database ->
-                    required.addIf(
-                            database.valuesVersion() != ValuesVersion.DEFAULT,
-                            ClusterFeature.NEWER_VALUES);
+            case DatabaseDescriptor database -> {
+                required.addIf(
+                        database.valuesVersion() != ValuesVersion.DEFAULT,
+                        ClusterFeature.NEWER_VALUES);
+                required.addIf(database.locale().followsCtype(), ClusterFeature.CTYPE_RULES);
+            }
+            case CollationDescriptor collation ->
+                    required.addIf(collation.followsCtype(), ClusterFeature.CTYPE_RULES);
             case TableDescriptor table -> add(table);
             case ViewDescriptor view -> add(view);
             case TypeDescriptor type -> add(type);

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.collation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -85,8 +86,17 @@ public record CollationChanges(DdlSession session) {
         }
         CollationDescriptor plain =
                 new CollationDescriptor(0, "", "", isIcu, locale, isNondeterministic, false);
-        return new LocaleOptions(session).selectsOlderRules(options.get("version"), "VERSION")
-                ? plain
+        if (new LocaleOptions(session).selectsOlderRules(options.get("version"), "VERSION")) {
+            return plain;
+        }
+        return provider.equalsIgnoreCase("libc") ? withCurrentRules(plain) : plain;
+    }
+
+    /// Gives a collation of the C library all rules of its locale that the cluster version allows.
+    private CollationDescriptor withCurrentRules(CollationDescriptor plain) {
+        return plain.collation().locale() == null
+                        && new LocaleOptions(session).followsCtype(plain.locale())
+                ? new CollationDescriptor(0, "", "", false, plain.locale(), false, true)
                 : plain.followingGlibc();
     }
 
@@ -95,7 +105,7 @@ public record CollationChanges(DdlSession session) {
         if (found.oid() == Collation.DEFAULT.oid()) {
             throw invalid("collation \"default\" cannot be copied");
         }
-        return found;
+        return found.oid() == Collations.C_UTF8_OID ? withCurrentRules(found) : found;
     }
 
     private static Map<String, Option> byName(List<Option> options) {

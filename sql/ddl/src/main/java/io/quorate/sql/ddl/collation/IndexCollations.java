@@ -189,15 +189,18 @@ public final class IndexCollations {
                                 : primary);
     }
 
-    /// Whether the columns of two versions of a table have the same locales. If not, the rows must be indexed and
+    /// Whether the columns of two versions of a table have the same locales and classes. If not, the rows must be indexed and
     /// checked again.
     public static boolean keepsOrder(
             TableDescriptor before, TableDescriptor after, DdlSession session) {
+        Schema schema = session.changes().known();
         for (ColumnDescriptor column : after.columns()) {
             ColumnDescriptor old = before.columns().get(before.positionOf(column.id()));
             if (!Objects.equals(
-                    ColumnCollations.localeOf(column.type(), column.collation(), session),
-                    ColumnCollations.localeOf(old.type(), old.collation(), session))) {
+                            ColumnCollations.localeOf(column.type(), column.collation(), session),
+                            ColumnCollations.localeOf(old.type(), old.collation(), session))
+                    || Collations.columnClasses(column.type(), column.collation(), schema)
+                            != Collations.columnClasses(old.type(), old.collation(), schema)) {
                 return false;
             }
         }

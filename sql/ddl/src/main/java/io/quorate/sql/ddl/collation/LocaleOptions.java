@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.collation;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -81,17 +82,29 @@ public record LocaleOptions(DdlSession session) {
         return isOlder;
     }
 
-    /// With the locale of its template, a database also has the template's classes in JSON paths.
-    private static DatabaseLocale derived(
+    /// Whether a new database or collation with the order of code points gets the C library's rules for this `LC_CTYPE`.
+    boolean followsCtype(String ctype) {
+        return LibcLocales.knowsUnicode(ctype)
+                && session.changes().allows(ClusterFeature.CTYPE_RULES);
+    }
+
+    /// With the locale of its template, a database also has the template's classes.
+    private DatabaseLocale derived(
             DatabaseLocale template,
             String collate,
             String ctype,
             @Nullable IcuLocale locale,
             boolean isOlder) {
+        if (locale == null) {
+            boolean isCopy = template.locale() == null && ctype.equals(template.ctype());
+            return new DatabaseLocale(
+                    collate,
+                    ctype,
+                    null,
+                    !isOlder && (isCopy ? template.followsCtype() : followsCtype(ctype)));
+        }
         boolean appliesToPaths =
-                Objects.equals(locale, template.locale())
-                        ? template.appliesToPaths()
-                        : locale != null && !isOlder;
+                locale.equals(template.locale()) ? template.appliesToPaths() : !isOlder;
         return new DatabaseLocale(collate, ctype, locale, appliesToPaths);
     }
 

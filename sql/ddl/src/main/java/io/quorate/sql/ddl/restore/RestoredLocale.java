@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Adapts restored objects to the live database's locale, and refuses those that do not fit it. Databases from before and
 /// after cluster version 5 differ even with the same locale: in the classes of JSON paths, and for a locale of the C library
-/// also in the order and classes of text.
+/// also in the order and classes of text. Where both have the order of code points, `Recomputation` follows the classes of text.
 record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
     private static final long USER_OIDS = 16_384;
 

@@ -7,7 +7,8 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.IcuLocale;
 
 /// The variants of the regular-expression and JSON path functions and operators that have the character classes of a
-/// locale. A variant has an oid of its own, so no plan, index or other node takes it for the original.
+/// locale. A variant has an oid of its own, so no plan, index or other node takes it for the original. `upper` and
+/// `lower` have one too, for a locale of the C library that has the order of code points.
 public final class UnicodePatterns {
     /// A variant's oid is the original's plus the offset of its classes.
     private static final int UNICODE_OFFSET = -1_500_000_000;

@@ -12,7 +12,9 @@ import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.collation.CaseMapping;
 import io.quorate.sql.type.collation.Normalization;
@@ -29,8 +31,8 @@ public final class TextFunctions {
         lengths(registry);
         concatenation(registry);
         parts(registry);
-        unary(registry, "lower", CaseMapping::lower);
-        unary(registry, "upper", CaseMapping::upper);
+        caseMapping(registry, "lower", CaseMapping::lower, StringTypes::foldCase);
+        caseMapping(registry, "upper", CaseMapping::upper, CaseMapping::simpleUpper);
         unary(registry, "initcap", TextFunctions::capitalise);
         unary(registry, "text_reverse", text -> new StringBuilder(text).reverse().toString());
         registry.function(
@@ -337,6 +339,21 @@ public final class TextFunctions {
                             : "requested character not valid for encoding: " + code);
         }
         return Character.toString((int) code);
+    }
+
+    /// Registers a function whose variant for the C library's classes maps each character by itself.
+    private static void caseMapping(
+            Registry registry,
+            String name,
+            UnaryOperator<String> full,
+            UnaryOperator<String> simple) {
+        registry.binding(
+                name,
+                signature -> {
+                    UnaryOperator<String> mapping =
+                            signature.classes() == CharClasses.GLIBC ? simple : full;
+                    return (c, a) -> mapping.apply(textAt(a, 0));
+                });
     }
 
     private static void unary(Registry registry, String name, UnaryOperator<String> function) {

@@ -25,6 +25,16 @@ public final class CaseMapping {
         return out.join();
     }
 
+    /// Maps each character by itself, as the C library does, so `ß` stays.
+    public static String simpleUpper(String text) {
+        if (isAscii(text)) {
+            return text.toUpperCase(Locale.ROOT);
+        }
+        StringBuilder out = new StringBuilder(text.length());
+        text.codePoints().map(Character::toUpperCase).forEach(out::appendCodePoint);
+        return out.toString();
+    }
+
     public static String lower(String text) {
         if (text.length() <= CHUNK_LENGTH || isAscii(text)) {
             return text.toLowerCase(Locale.ROOT);

@@ -25,6 +25,11 @@ public final class LibcLocales {
         return BY_CODE_POINT.matcher(name).matches() || counterpart(name) != null;
     }
 
+    /// Whether the locale of a valid name has letters beyond ASCII, as all but `C` and `POSIX` do.
+    public static boolean knowsUnicode(String name) {
+        return !name.equalsIgnoreCase("C") && !name.equalsIgnoreCase("POSIX");
+    }
+
     /// The locale for a valid name; null for the order of code points.
     ///
     /// @param followsGlibc has no effect on the names of Windows, which begin with a capital letter

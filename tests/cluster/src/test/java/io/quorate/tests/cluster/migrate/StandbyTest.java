@@ -210,6 +210,28 @@ final class StandbyTest {
         }
     }
 
+    /// The version gives the primary the rules that it would have from release 0.5.0.
+    @Test
+    void keepsTheOlderRulesOfCUtf8(@TempDir Path first, @TempDir Path second)
+            throws IOException, SQLException {
+        try (LocalNode primary = new LocalNode(first);
+                LocalNode standby = new LocalNode(second)) {
+            create(
+                    primary,
+                    standby,
+                    "TEMPLATE template0 LOCALE 'C.UTF-8' COLLATION_VERSION 'quorate 4'",
+                    """
+                    CREATE COLLATION older (locale = 'C.UTF-8', version = 'quorate 4'); CREATE COLLATION newer (locale = 'C.UTF-8');
+                    CREATE TABLE street (name text PRIMARY KEY CHECK (upper(name) = 'SS')); INSERT INTO street VALUES ('ß')
+                    """);
+            assertThat(
+                            Sql.longs(
+                                    to,
+                                    "SELECT length(unnest(ARRAY[upper(name), upper(name COLLATE older) COLLATE \"C\", upper(name COLLATE newer) COLLATE \"C\"])) FROM street"))
+                    .containsExactly(2L, 2L, 1L);
+        }
+    }
+
     private static String maintaining(String statements) {
         return "BEGIN READ WRITE; SET LOCAL quorate_migrate.maintenance = on;"
                 + statements

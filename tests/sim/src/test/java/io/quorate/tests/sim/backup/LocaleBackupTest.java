@@ -98,6 +98,39 @@ class LocaleBackupTest {
         }
     }
 
+    @Test
+    void aTableGetsTheRulesOfCUtf8FromItsNewDatabase(@TempDir Path directory) {
+        try (BackupCluster cluster = new BackupCluster(3, 1)) {
+            cluster.client(() -> {
+                cluster.sql(
+                        "CREATE DATABASE english LOCALE 'C.UTF-8' COLLATION_VERSION 'quorate 4'");
+                cluster.sql(
+                        0,
+                        "english",
+                        """
+                        CREATE TABLE street (name text, loud text GENERATED ALWAYS AS (upper(name)) STORED);
+                        CREATE DOMAIN label AS text; CREATE TABLE lane (name label); CREATE INDEX ON lane (upper(name));
+                        INSERT INTO street VALUES ('ß'); INSERT INTO lane VALUES ('ß')
+                        """);
+                cluster.backup(directory, false, Duration.ZERO);
+                cluster.sql("ALTER DATABASE english RENAME TO older");
+                cluster.sql("CREATE DATABASE english LOCALE 'C.UTF-8'");
+                for (String table : List.of("street", "lane")) {
+                    cluster.restorePart(
+                            directory, null, new Selection("english", table, null, null));
+                    cluster.sql(0, "english", "ADMIN CHECK TABLE " + table);
+                }
+                assertThat(
+                                cluster.sql(
+                                        0,
+                                        "english",
+                                        "SET enable_seqscan = off; SELECT loud FROM street, lane WHERE upper(lane.name) = 'ß'"))
+                        .containsExactly("ß");
+                return true;
+            });
+        }
+    }
+
     private static Timestamp fillAndBackUp(BackupCluster cluster, Path directory) {
         cluster.sql(0, "english", TOWNS);
         return cluster.backup(directory, false, Duration.ZERO);
