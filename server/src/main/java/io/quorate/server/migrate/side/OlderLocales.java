@@ -30,10 +30,6 @@ public record OlderLocales(boolean hasOlderDatabase, Set<String> collations) {
             WHERE nspname <> 'pg_catalog' AND collprovider = 'c' AND upper(collctype) NOT IN ('C', 'POSIX')
             """;
 
-    /// Only the C library's classes have `€` as punctuation and the no-break space as no space.
-    private static final String OLDER_COLLATION =
-            "SELECT 1 WHERE '€' COLLATE %1$s !~ '[[:punct:]]' OR chr(160) COLLATE %1$s ~ '[[:space:]]'";
-
     /// Finds none in PostgreSQL.
     public static OlderLocales of(SqlClient side) throws SQLException {
         if (!side.isQuorate()) {
@@ -41,7 +37,11 @@ public record OlderLocales(boolean hasOlderDatabase, Set<String> collations) {
         }
         Set<String> collations = new TreeSet<>();
         for (String name : side.column(LIBC_COLLATIONS)) {
-            if (side.exists(OLDER_COLLATION.formatted(name))) {
+            // Only the C library's classes have `€` as punctuation and the no-break space as no
+            // space.
+            if (side.exists(
+                    "SELECT 1 WHERE '€' COLLATE %1$s !~ '[[:punct:]]' OR chr(160) COLLATE %1$s ~ '[[:space:]]'"
+                            .formatted(name))) {
                 collations.add(name);
             }
         }
