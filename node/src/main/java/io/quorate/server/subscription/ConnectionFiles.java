@@ -16,9 +16,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reads libpq's service file and password file. Errors quote no content, since that holds passwords.
 public final class ConnectionFiles {
+    private static final Logger log = LoggerFactory.getLogger(ConnectionFiles.class);
     private static final long FILE_BYTES_MAX = 1 << 20;
     private static final String FIELD = "((?:[^:\\\\]++|\\\\.)*+)";
 
@@ -53,7 +56,7 @@ public final class ConnectionFiles {
             defaults.forEach(options::putIfAbsent);
             String passwords = options.remove("passfile");
             if (passwords != null && !options.containsKey("password")) {
-                password(new ConnectionString(options), Path.of(passwords))
+                passwordIfUsable(new ConnectionString(options), Path.of(passwords))
                         .ifPresent(found -> options.put("password", found));
             }
         } catch (IOException unreadable) {
@@ -82,6 +85,20 @@ public final class ConnectionFiles {
         return options;
     }
 
+    /// Looks up the password. As in libpq, the login goes on without a file that cannot be used,
+    /// since the server may need no password. Only a missing file causes no warning.
+    private static Optional<String> passwordIfUsable(ConnectionString target, Path file) {
+        if (Files.notExists(file)) {
+            return Optional.empty();
+        }
+        try {
+            return password(target, file);
+        } catch (IOException unusable) {
+            log.warn("the password file is ignored file={} reason={}", file, unusable.toString());
+            return Optional.empty();
+        }
+    }
+
     /// The driver sends one password to all servers, so the file must give each the same.
     private static Optional<String> password(ConnectionString target, Path file)
             throws IOException {
@@ -89,8 +106,7 @@ public final class ConnectionFiles {
         if (file.getFileSystem().supportedFileAttributeViews().contains("posix")
                 && !PosixFilePermissions.toString(Files.getPosixFilePermissions(file))
                         .endsWith("------")) {
-            throw failure("password file " + file + " is open to other users")
-                    .withHint("Give it the mode 0600.");
+            throw new IOException("it is open to other users; give it the mode 0600");
         }
         String user = DriverOptions.properties(target).getProperty("user");
         String database = target.options().getOrDefault("dbname", user);
@@ -102,7 +118,7 @@ public final class ConnectionFiles {
             found.add(firstPassword(lines, List.of(hosts.get(server), port, database, user)));
         }
         if (found.stream().distinct().count() > 1) {
-            throw failure("password file " + file + " must give all hosts the same password");
+            throw new IOException("it must give all hosts the same password");
         }
         return found.getFirst();
     }
@@ -128,7 +144,8 @@ public final class ConnectionFiles {
 
     private static List<String> lines(Path file) throws IOException {
         if (Files.size(file) > FILE_BYTES_MAX || !Files.isRegularFile(file)) {
-            throw failure(file + " is not a regular file of at most " + FILE_BYTES_MAX + " bytes");
+            throw new IOException(
+                    file + " is not a regular file of at most " + FILE_BYTES_MAX + " bytes");
         }
         return Files.readAllLines(file);
     }

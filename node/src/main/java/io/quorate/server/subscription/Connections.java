@@ -5,8 +5,6 @@ import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.sql.internal.replication.DriverOptions;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -50,8 +48,7 @@ public final class Connections {
     public static String translated(String url, Map<String, String> environment) {
         Properties present = parse(url, null);
         ConnectionString given = optionsOf(present);
-        ConnectionString target =
-                ConnectionFiles.resolve(withoutMissingPasswordFile(given), environment);
+        ConnectionString target = ConnectionFiles.resolve(given, environment);
         Properties wanted = properties(target, environment);
         if (target.options().containsKey("hostaddr")) {
             wanted.setProperty(
@@ -86,14 +83,6 @@ public final class Connections {
                         .append('=')
                         .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
         return translated.toString();
-    }
-
-    /// Leaves out a `passfile` that does not exist, which libpq ignores.
-    private static ConnectionString withoutMissingPasswordFile(ConnectionString given) {
-        Map<String, String> options = new TreeMap<>(given.options());
-        options.computeIfPresent(
-                "passfile", (_, file) -> Files.notExists(Path.of(file)) ? null : file);
-        return new ConnectionString(options);
     }
 
     /// Returns the options of libpq in a JDBC URL, as they were before it was [#translated].

@@ -55,20 +55,21 @@ final class ConnectionFilesTest {
         assertThat(resolve("hostaddr=::1" + rest)).containsEntry("password", "six");
         assertThat(resolve("host=a password=given" + rest)).containsEntry("password", "given");
         assertThat(resolve("host=b" + rest)).doesNotContainKeys("password", "passfile");
-        assertRefused("host=a,b port=1" + rest, "the same password");
-        assertRefused("host=a" + rest + ".missing", "could not read");
-        assertRefused("host=a passfile=" + directory, "not a regular file");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
-        assertRefused("host=a" + rest, "other users");
     }
 
     @Test
-    void aCommandIgnoresAMissingPasswordFileAsLibpqDoes() {
-        String url = "jdbc:postgresql://127.0.0.1/shop?passfile=" + directory.resolve("missing");
+    void anUnusablePasswordFileGivesNoPassword() throws IOException {
+        Path file = Files.createTempFile(directory, "passwords", "");
+        Files.writeString(file, "a:*:*:*:secret");
+        String url = "jdbc:postgresql://a/shop?passfile=" + file;
+        assertThat(Connections.translated(url, Map.of())).contains("password=secret");
+        assertThat(resolve("host=a,b passfile=" + file)).containsOnlyKeys("host");
+        assertThat(resolve("host=a passfile=" + file + ".missing")).containsOnlyKeys("host");
+        assertThat(resolve("host=a passfile=" + directory)).containsOnlyKeys("host");
 
-        assertThat(Connections.translated(url, Map.of()))
-                .startsWith(url)
-                .doesNotContain("password=");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        assertThat(resolve("host=a passfile=" + file)).containsOnlyKeys("host");
+        assertThat(Connections.translated(url, Map.of())).startsWith(url).doesNotContain("secret");
     }
 
     private void assertRefused(String text, String reason) {
