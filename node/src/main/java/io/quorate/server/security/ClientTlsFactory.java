@@ -1,6 +1,7 @@
 package io.quorate.server.security;
 
 import io.quorate.pgwire.internal.ClientSecurity;
+import java.io.Console;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SNIHostName;
@@ -20,10 +22,15 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.CallbackHandler;
+import javax.security.auth.callback.PasswordCallback;
+import javax.security.auth.callback.UnsupportedCallbackException;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.jdbc.SslMode;
 import org.postgresql.ssl.LibPQFactory;
 import org.postgresql.ssl.NonValidatingFactory;
+import org.postgresql.util.ObjectFactory;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLState;
 
@@ -107,13 +114,14 @@ public final class ClientTlsFactory extends LibPQFactory {
     }
 
     /// Reads the certificate and its key when a server asks for one of their issuer.
-    private static final class ClientKey extends X509ExtendedKeyManager {
+    static final class ClientKey extends X509ExtendedKeyManager {
         private static final String ALIAS = "client";
+        private static final String PROMPT = "Enter SSL password: ";
 
         private final Path certificateFile;
         private final Path keyFile;
         private final boolean isKeyNamed;
-        private final String password;
+        private final Properties properties;
 
         private List<X509Certificate> chain = List.of();
         private @Nullable PrivateKey key;
@@ -126,7 +134,7 @@ public final class ClientTlsFactory extends LibPQFactory {
                     Files.exists(inHome("postgresql.pk8")) ? "postgresql.pk8" : "postgresql.key";
             keyFile = fileOf(properties, "sslkey", defaultKey);
             isKeyNamed = properties.containsKey("sslkey");
-            password = properties.getProperty("sslpassword", "");
+            this.properties = properties;
         }
 
         @Override
@@ -143,13 +151,48 @@ public final class ClientTlsFactory extends LibPQFactory {
                         || !isIssuedByAny(issuers)) {
                     return null;
                 }
-                PemFiles.requirePrivate(keyFile);
-                key = PemFiles.key(keyFile, chain.getFirst(), password);
+                if (key == null) {
+                    PemFiles.requirePrivate(keyFile);
+                    key = PemFiles.key(keyFile, chain.getFirst(), password());
+                }
                 return ALIAS;
             } catch (IOException unreadable) {
                 failure = unreadable;
                 return null;
             }
+        }
+
+        /// Returns the key's password, or the empty string. As the driver does, it asks the class in
+        /// `sslpasswordcallback`, or else the terminal, if `sslpassword` is not given.
+        private String password() throws IOException {
+            String given = properties.getProperty("sslpassword");
+            if (given != null || !PemFiles.isEncrypted(keyFile, chain.getFirst())) {
+                return Objects.requireNonNullElse(given, "");
+            }
+            String handler = properties.getProperty("sslpasswordcallback");
+            char[] typed = handler == null ? askTerminal() : ask(handler);
+            return typed == null ? "" : new String(typed);
+        }
+
+        /// Returns null if a stream is redirected, since Java 25 then has no console.
+        @SuppressWarnings("SystemConsoleNull")
+        private static char @Nullable [] askTerminal() {
+            Console terminal = System.console();
+            return terminal == null ? null : terminal.readPassword(PROMPT);
+        }
+
+        private char @Nullable [] ask(String handler) throws IOException {
+            PasswordCallback question = new PasswordCallback(PROMPT, false);
+            try {
+                ObjectFactory.instantiate(CallbackHandler.class, handler, properties, false, null)
+                        .handle(new Callback[] {question});
+            } catch (ReflectiveOperationException
+                    | PSQLException
+                    | UnsupportedCallbackException
+                    | ClassCastException unusable) {
+                throw new IOException("sslpasswordcallback cannot be used: " + unusable, unusable);
+            }
+            return question.getPassword();
         }
 
         /// A server refuses a certificate of another authority even where it needs none.

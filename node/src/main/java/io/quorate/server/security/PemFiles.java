@@ -88,8 +88,7 @@ final class PemFiles {
                         ? " does not hold the unencrypted private key of its certificate"
                         : " does not hold the private key of its certificate, or has another password";
         try {
-            for (Object read :
-                    isPem(content) ? objectsIn(content) : List.of(derKey(content, certificate))) {
+            for (Object read : keysIn(content, certificate)) {
                 if (decrypted(read, password.toCharArray()) instanceof PrivateKeyInfo info) {
                     PrivateKey found =
                             KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
@@ -106,6 +105,24 @@ final class PemFiles {
             throw new IOException(file + notTheKey, malformed);
         }
         throw new IOException(file + notTheKey);
+    }
+
+    /// Whether a file holds a key that needs a password.
+    static boolean isEncrypted(Path file, X509Certificate certificate) throws IOException {
+        byte[] content = Files.readAllBytes(file);
+        try {
+            return keysIn(content, certificate).stream()
+                    .anyMatch(read ->
+                            read instanceof PEMEncryptedKeyPair
+                                    || read instanceof PKCS8EncryptedPrivateKeyInfo);
+        } catch (IOException | RuntimeException malformed) {
+            throw new IOException(file + " holds no valid private key", malformed);
+        }
+    }
+
+    private static List<Object> keysIn(byte[] content, X509Certificate certificate)
+            throws IOException {
+        return isPem(content) ? objectsIn(content) : List.of(derKey(content, certificate));
     }
 
     /// Throws if other users may read a key in PEM form. As in libpq, the group may read one that

@@ -93,6 +93,8 @@ public record JdbcConnector(Env env) implements Publisher.Connector {
         Map<String, String> options = target.options();
         Properties properties = Connections.properties(target);
         properties.putIfAbsent("ApplicationName", application);
+        // A node must not wait for a key's password on its terminal.
+        properties.putIfAbsent("sslpassword", "");
         // This one bounds the login, and is lifted afterwards.
         properties.setProperty("socketTimeout", options.getOrDefault("connect_timeout", "10"));
         properties.setProperty("options", DEFAULTS + options.getOrDefault("options", "") + FORMATS);
