@@ -196,21 +196,33 @@ final class SchemaComparison {
         reloading.refusals().forEach(refusal -> objects.add(refusal.object()));
         found.missing.removeIf(statement -> !objects.contains(Dump.subject(statement)));
         found.extra.removeIf(statement -> !objects.contains(Dump.subject(statement)));
-        Rating rating = rate(found, wholeRefusals(loaded, findings), acceptsSchemaChange);
+        Rating rating = rate(found, substitutes(found, loaded, findings), acceptsSchemaChange);
         describe(found.missing, found.extra, IN_SOURCE, rating);
         describe(found.extra, found.missing, IN_TARGET, rating);
     }
 
-    /// Returns the objects of which Quorate takes no statement at all.
-    private static Set<String> wholeRefusals(Dump loaded, Findings findings) {
-        Set<String> objects = new HashSet<>();
-        findings.refusals().forEach(refusal -> objects.add(refusal.object()));
-        loaded.definitions().forEach(statement -> objects.remove(Dump.subject(statement)));
-        return objects;
+    /// Returns the statements of the target by which the operator has replaced a refused object, or
+    /// a refused part of a table.
+    private Set<String> substitutes(Delta found, Dump loaded, Findings findings) {
+        Set<String> refused = new HashSet<>();
+        findings.refusals().forEach(refusal -> refused.add(refusal.object()));
+        Set<String> taken = new HashSet<>();
+        loaded.definitions().forEach(statement -> taken.add(Dump.subject(statement)));
+        Set<String> substitutes = new HashSet<>();
+        for (String statement : found.extra) {
+            String object = Dump.subject(statement);
+            // What `start` has copied is here because the source has dropped it since.
+            boolean isNewPart =
+                    SchemaTolerance.canReplacePart(statement)
+                            && (copied == null || !copied.has(statement));
+            if (refused.contains(object) && (isNewPart || !taken.contains(object))) {
+                substitutes.add(statement);
+            }
+        }
+        return substitutes;
     }
 
-    /// @param refused the objects that the target can have only as the operator's substitutes
-    private Rating rate(Delta found, Set<String> refused, boolean acceptsSchemaChange) {
+    private Rating rate(Delta found, Set<String> substitutes, boolean acceptsSchemaChange) {
         Baseline baseline = copied == null ? Baseline.ofNames(List.of()) : copied;
         Set<String> tolerable =
                 new SchemaTolerance(baseline, isSourceChanged(), move.consent().skipsRefused())
@@ -224,7 +236,7 @@ final class SchemaComparison {
         Set<String> harmless = new HashSet<>();
         for (String statement : found.extra) {
             if (SchemaTolerance.isWithoutEffect(statement)
-                    || (!goesBack && refused.contains(Dump.subject(statement)))) {
+                    || (!goesBack && substitutes.contains(statement))) {
                 harmless.add(statement);
             }
         }

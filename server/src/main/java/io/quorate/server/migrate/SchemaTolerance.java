@@ -20,6 +20,11 @@ record SchemaTolerance(Baseline copied, boolean isSourceChanged, boolean skipsRe
     private static final Pattern WITHOUT_EFFECT =
             Pattern.compile("(?:CREATE|ALTER) (?:INDEX|STATISTICS) |COMMENT ON ");
 
+    private static final Pattern ROW_RULE =
+            Pattern.compile(
+                    "CREATE (?:(?:CONSTRAINT )?TRIGGER|UNIQUE INDEX|POLICY) |ALTER TABLE (?:ONLY )?%1$s\\.%1$s\\s+ADD CONSTRAINT "
+                            .formatted(Dump.NAME));
+
     private static final Pattern RELATION =
             Pattern.compile("CREATE (?:UNLOGGED )?(?:TABLE|SEQUENCE|MATERIALIZED VIEW) ");
 
@@ -34,6 +39,12 @@ record SchemaTolerance(Baseline copied, boolean isSourceChanged, boolean skipsRe
     /// Whether a statement affects neither results nor access.
     static boolean isWithoutEffect(String statement) {
         return WITHOUT_EFFECT.matcher(statement).lookingAt();
+    }
+
+    /// Whether a statement adds a trigger, constraint, unique index or policy to a table, and so can
+    /// do the work of a part that Quorate refuses.
+    static boolean canReplacePart(String statement) {
+        return ROW_RULE.matcher(statement).lookingAt();
     }
 
     /// Returns those of the statements that are tolerable.

@@ -450,6 +450,32 @@ final class VerifyTest {
     }
 
     @Test
+    void consentToARefusedRuleCoversTheTriggerThatReplacesIt() throws Exception {
+        String trigger =
+                "CREATE TRIGGER %s BEFORE DELETE ON t FOR EACH ROW EXECUTE FUNCTION keep();";
+        create(
+                "ruled",
+                """
+                CREATE TABLE t (id int PRIMARY KEY); CREATE RULE keep AS ON DELETE TO t DO INSTEAD NOTHING;
+                CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+                """
+                        + trigger.formatted("copied"));
+        consent = new Consent(false, true, Set.of("public.t"), Set.of());
+        migration().start();
+        Sql.execute(to, trigger.formatted("substitute"));
+        assertThat(verify()).containsPattern("Accepted public.t: .*TRIGGER substitute");
+
+        write("DROP TRIGGER copied ON t;" + trigger.formatted("later"));
+        Sql.execute(to, "GRANT SELECT ON t TO PUBLIC");
+        assertThatThrownBy(this::verify).hasMessageContaining("differ: public.t\n");
+        assertThat(printed)
+                .containsPattern("DIFFERS .*TRIGGER copied")
+                .containsPattern("DIFFERS .*TRIGGER later")
+                .containsPattern("DIFFERS .*GRANT SELECT")
+                .doesNotContainPattern("DIFFERS .*TRIGGER substitute");
+    }
+
+    @Test
     void theSourceFollowsUntilTheApplicationReturns() throws Exception {
         create(
                 "back",
