@@ -155,12 +155,17 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
         return linesAfter(table(nodes.getFirst().keySet().stream().limit(NARROW_COLUMNS).toList()));
     }
 
+    /// As [#lines()], without the losses: scripts take all lines between the heading and the summary for nodes.
+    public List<String> linesForScripts() {
+        return Stream.concat(table().stream(), summary().stream()).toList();
+    }
+
     private List<String> linesAfter(List<String> table) {
         return Stream.of(table, losses(), summary()).flatMap(List::stream).toList();
     }
 
     /// Returns a heading and a line for each node.
-    public List<String> table() {
+    private List<String> table() {
         return table(nodes.getFirst().keySet());
     }
 
@@ -186,12 +191,12 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
     }
 
     /// Returns the lines that say which losses the cluster survives.
-    public List<String> losses() {
+    private List<String> losses() {
         return level() == Level.UNAVAILABLE ? List.of() : health.survivalPhrases();
     }
 
     /// Returns the lines that count the live members and give the cluster version.
-    public List<String> summary() {
+    private List<String> summary() {
         List<String> lines = new ArrayList<>();
         lines.add(
                 "%d of %d members live, cluster version %s"

@@ -96,14 +96,18 @@ public final class StatusCommand implements Callable<Integer> {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "--wait needs --check");
         }
-        ClusterStatus status = timeout == null ? read() : awaitHealth(timeout);
+        return report(timeout == null ? read() : awaitHealth(timeout));
+    }
+
+    /// Prints a status, and returns the exit status.
+    int report(ClusterStatus status) throws IOException {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         if (json) {
             out.println(status.json());
         } else if (isOnTerminal()) {
             (isWide ? status.lines() : status.narrowLines()).forEach(out::println);
         } else {
-            printForScripts(status, out);
+            status.linesForScripts().forEach(out::println);
         }
         out.flush();
         if (status.level() != Level.HEALTHY) {
@@ -118,17 +122,6 @@ public final class StatusCommand implements Callable<Integer> {
             case DEGRADED -> 3;
             case UNAVAILABLE -> 4;
         };
-    }
-
-    /// Prints the losses on standard error, since scripts take the lines between the heading and
-    /// the summary for nodes. A check prints nothing there unless something is wrong.
-    private void printForScripts(ClusterStatus status, PrintWriter out) {
-        status.table().forEach(out::println);
-        out.flush();
-        if (!checks) {
-            status.losses().forEach(this::printError);
-        }
-        status.summary().forEach(out::println);
     }
 
     private ClusterStatus read() throws SQLException {
