@@ -64,6 +64,9 @@ public final class TableRows {
     /// How many parts of a row's key precede its columns: 1 for a bucket, or 0.
     private final int bucketParts;
 
+    /// Whether the rows are the [records][IndexRecords#asTable] of an index.
+    private final boolean holdsRecords;
+
     /// Where the columns of a row's key begin.
     private final int keyColumnsOffset;
 
@@ -77,6 +80,7 @@ public final class TableRows {
         rowPrefix = Keys.indexPrefix(table, table.primary()).toSlice();
         bucketParts = Buckets.typesOf(table.primary()).size();
         keyColumnsOffset = Buckets.columnsOffset(table.primary());
+        holdsRecords = IndexRecords.areRecords(table.primary());
         types = new SqlType[table.columns().size()];
         wanted = new boolean[types.length];
         primaryPositions = table.positionsOf(table.primary());
@@ -86,8 +90,7 @@ public final class TableRows {
         Arrays.fill(positionById, -1);
         for (int i = 0; i < storedInValue.length; i++) {
             types[i] = table.columns().get(i).type();
-            storedInValue[i] =
-                    !table.columns().get(i).isHidden() || IndexRecords.areRecords(table.primary());
+            storedInValue[i] = !table.columns().get(i).isHidden() || holdsRecords;
             if (!table.columns().get(i).isSystem()) {
                 positionById[table.columns().get(i).id()] = i;
             }
@@ -268,7 +271,8 @@ public final class TableRows {
     }
 
     /// As [#decode], into a row whose wanted columns are NULL. Its other columns stay as they are.
-    public @Nullable Object[] decodeInto(ByteSlice key, ByteSlice value, @Nullable Object[] row) {
+    public @Nullable Object[] decodeInto(ByteSlice key, ByteSlice stored, @Nullable Object[] row) {
+        ByteSlice value = holdsRecords ? LargeRecords.expandIfCompressed(stored) : stored;
         boolean[] seen = hasMissing ? new boolean[types.length] : null;
         if (keyColumnsRead > 0) {
             decodeKeyInto(readerAt(key, keyColumnsOffset), row, seen);
@@ -389,14 +393,15 @@ public final class TableRows {
         ByteWriter out = new ByteWriter(32);
         out.putByte(ROW_VERSION);
         writeIncluded(records, row, out);
-        return out.intoSlice();
+        return LargeRecords.compressIfLarge(out.intoSlice());
     }
 
     /// Decodes a [record][IndexRecords] into a row whose other columns are NULL.
     public @Nullable Object[] decodeRecord(ByteSlice value) {
         @Nullable Object[] row = new Object[types.length];
-        decodeColumnsInto(columnsOf(value), Integer.MAX_VALUE, row, null);
-        return counted(row, value);
+        ByteSlice plain = LargeRecords.expandIfCompressed(value);
+        decodeColumnsInto(columnsOf(plain), Integer.MAX_VALUE, row, null);
+        return counted(row, plain);
     }
 
     /// The key of a row's only entry, whether or not the index holds the row. The index is not

@@ -154,6 +154,29 @@ final class IndexRecordsTest {
                 .isEqualTo("ERROR 23505");
     }
 
+    @Test
+    void anExpressionMayGiveMoreThanARowCanHold() {
+        String large = "array_fill(repeat(word, 1000), ARRAY[17000])";
+        String index = "CREATE INDEX %s ON t USING gin (" + large + ")";
+        scenario.startAs(new VersionRange(5, 6));
+        Connection client = scenario.connect(2);
+        client.run("SET enable_seqscan = off; CREATE TABLE t (word text)");
+        client.run(index.formatted("written"));
+        client.run("INSERT INTO t VALUES ('a')");
+
+        Promise<String> build = client.start(index.formatted("CONCURRENTLY built"));
+        assertThat(scenario.within(Duration.ofMinutes(1), build)).isEmpty();
+        client.run("UPDATE t SET word = 'b'");
+
+        client.run("ADMIN CHECK TABLE t");
+        assertThat(
+                        client.query(
+                                "SELECT word FROM t WHERE "
+                                        + large
+                                        + " @> ARRAY[repeat('b', 1000)]"))
+                .isEqualTo("b");
+    }
+
     private Connection connectAtVersion5() {
         scenario.startAs(new VersionRange(5, 5));
         Connection client = scenario.connect(2);
