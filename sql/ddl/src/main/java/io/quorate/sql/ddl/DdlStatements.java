@@ -35,6 +35,7 @@ import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.RoleStatement;
+import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
@@ -87,7 +88,13 @@ public final class DdlStatements {
                                     }
                                     default -> authorized(statement, session);
                                 });
-        new CompositeIndexes(session).rebuildSince(before);
+        CompositeIndexes indexes = new CompositeIndexes(session);
+        if (statement instanceof ObjectStatement.OnRoutines routines
+                && routines.command() instanceof RoutineCommand.Create) {
+            indexes.rebuildCallersSince(before);
+        } else {
+            indexes.rebuildSince(before);
+        }
         return tag;
     }
 

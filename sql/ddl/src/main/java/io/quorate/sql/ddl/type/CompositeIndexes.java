@@ -20,6 +20,9 @@ import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.type.SqlType;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,17 +33,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Rebuilds the indexes that compute with a composite or row type whose attributes were added or dropped. The rows stay as they
 /// are, but `p IS NULL` may have another value for them. Searches would then miss rows.
-///
-/// An index that calls a user's function is left alone, as in PostgreSQL: the migration may be
-/// about to adapt that function.
 public final class CompositeIndexes {
     /// The classes of SQLSTATE that blame an index's expressions or the rows, and not the transaction or the cluster.
-    private static final Set<String> DEFINITION_ERRORS = Set.of("0A", "22", "23", "42");
+    private static final Set<String> DEFINITION_ERRORS =
+            Set.of("0A", "20", "21", "22", "23", "2F", "42", "P0");
 
     private final DdlSession session;
 
-    /// The changed types, and the tables and views with changed row types, by oid.
-    private final Map<Long, CatalogObject> changed = new TreeMap<>();
+    /// The oids of the changed types or functions, and of the routines and operators that use them.
+    private final Set<Long> affected = new HashSet<>();
+
+    private final Deque<CatalogObject> unvisited = new ArrayDeque<>();
 
     public CompositeIndexes(DdlSession session) {
         this.session = session;
@@ -63,11 +66,65 @@ public final class CompositeIndexes {
                 before.objects().views(), after.objects().views(), view -> view.rowType().type());
         for (TableDescriptor table : findUsers(after)) {
             for (IndexDescriptor index : table.secondary()) {
-                if (computesWith(changed::containsKey, index, table, after)) {
+                if (computesWith(affected::contains, index, table, after)) {
                     rebuild(index, table);
                 }
             }
         }
+    }
+
+    /// Runs after CREATE OR REPLACE FUNCTION. A migration may change a type and then adapt a function to keep its results, when
+    /// the index has already been rebuilt with the old body. Indexes without composite types cannot be in that state.
+    ///
+    /// @param before the schema as the statement found it
+    public void rebuildCallersSince(Schema before) {
+        Schema after = session.changes().known();
+        for (Change<Long, RoutineDescriptor> change :
+                after.objects().routines().changesSince(before.objects().routines())) {
+            RoutineDescriptor old = change.before();
+            RoutineDescriptor now = change.after();
+            if (old != null && now != null && !old.body().equals(now.body())) {
+                add(now);
+            }
+        }
+        LongPredicate isComposite = oid -> usesComposite(oid, List.of(before, after));
+        for (TableDescriptor table : findUsers(after)) {
+            for (IndexDescriptor index : table.secondary()) {
+                if (computesWith(affected::contains, index, table, after)
+                        && computesWith(isComposite, index, table, after)) {
+                    rebuild(index, table);
+                }
+            }
+        }
+    }
+
+    /// Whether the object is a type with attributes, or a routine or operator that reaches one in any of the schemas.
+    private static boolean usesComposite(long oid, List<Schema> schemas) {
+        Set<Long> seen = new HashSet<>(Set.of(oid));
+        Deque<Long> pending = new ArrayDeque<>(seen);
+        while (!pending.isEmpty()) {
+            Cancellation.step();
+            long next = pending.remove();
+            for (Schema schema : schemas) {
+                TypeDescriptor type = schema.typeOrRowType(next);
+                if (type != null && hasAttributes(type.type())) {
+                    return true;
+                }
+                CatalogObject object = schema.object(next);
+                if (object instanceof RoutineDescriptor || object instanceof OperatorDescriptor) {
+                    for (Use use : Uses.of(object, schema)) {
+                        if (seen.add(use.object())) {
+                            pending.add(use.object());
+                        }
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasAttributes(@Nullable SqlType type) {
+        return type != null && (type.hasKnownFields() || hasAttributes(type.element()));
     }
 
     private <T extends CatalogObject> void addChanged(
@@ -80,8 +137,14 @@ public final class CompositeIndexes {
             if (old != null
                     && now != null
                     && !haveSameAttributes(typeOf.apply(old), typeOf.apply(now))) {
-                changed.put(now.oid(), now);
+                add(now);
             }
+        }
+    }
+
+    private void add(CatalogObject object) {
+        if (affected.add(object.oid())) {
+            unvisited.add(object);
         }
     }
 
@@ -102,43 +165,44 @@ public final class CompositeIndexes {
                 || haveSameAttributes(old.element(), now.element());
     }
 
-    /// Returns the tables that may refer to a changed type.
+    /// Completes [#affected], and returns the tables that may refer to any of it.
     private List<TableDescriptor> findUsers(Schema schema) {
         Map<Long, TableDescriptor> tables = new TreeMap<>();
-        for (CatalogObject object : changed.values()) {
+        while (!unvisited.isEmpty()) {
             Cancellation.step();
+            CatalogObject object = unvisited.remove();
             if (object instanceof TableDescriptor table) {
                 tables.put(table.oid(), table);
             }
             for (CatalogObject user : schema.referrersOf(object)) {
                 if (user instanceof TableDescriptor table) {
                     tables.put(table.oid(), table);
+                } else if ((user instanceof RoutineDescriptor || user instanceof OperatorDescriptor)
+                        && includes(affected::contains, Uses.of(user, schema))) {
+                    add(user);
                 }
             }
         }
         return List.copyOf(tables.values());
     }
 
-    /// Whether the expressions or the predicate of an index use a type whose oid matches, and only
-    /// built-in functions.
+    /// Whether the expressions or the predicate of an index use an object whose oid matches.
     private static boolean computesWith(
             LongPredicate oids, IndexDescriptor index, TableDescriptor table, Schema schema) {
-        boolean usesType = false;
         for (ColumnDescriptor column : table.columns()) {
             String sql = column.defaultSql();
-            if (sql == null || !column.isHidden() || !index.isAbout(column.id())) {
-                continue;
-            }
-            usesType |= readsType(oids, sql, table);
-            for (Use use : Uses.of(sql, schema)) {
-                CatalogObject used = schema.object(use.object());
-                if (used instanceof RoutineDescriptor || used instanceof OperatorDescriptor) {
-                    return false;
-                }
-                usesType |= oids.test(use.object());
+            if (sql != null
+                    && column.isHidden()
+                    && index.isAbout(column.id())
+                    && (includes(oids, Uses.of(sql, schema)) || readsType(oids, sql, table))) {
+                return true;
             }
         }
-        return usesType;
+        return false;
+    }
+
+    private static boolean includes(LongPredicate oids, Set<Use> uses) {
+        return uses.stream().anyMatch(use -> oids.test(use.object()));
     }
 
     private static boolean readsType(LongPredicate oids, String sql, TableDescriptor table) {
@@ -155,8 +219,8 @@ public final class CompositeIndexes {
         return type != null && (oids.test(type.oid()) || matches(oids, type.element()));
     }
 
-    /// PostgreSQL changes the type whatever becomes of an index, so an index that cannot be built
-    /// keeps its entries.
+    /// PostgreSQL changes the type whatever becomes of an index, and a migration may repair a function in its next statement.
+    /// So an index that cannot be built keeps its entries.
     private void rebuild(IndexDescriptor index, TableDescriptor table) {
         session.changes().lock(DdlLock.ALTER, table);
         try {
