@@ -405,7 +405,8 @@ public final class StatementPrivileges {
                     principal.require(Right.SELECT, Securable.of(source));
                 }
             }
-            case Constraint.ForeignKey key -> references(key, named.relation(key.table()));
+            // A NOT ENFORCED key is checked apart, since a refusal only leaves it out.
+            case Constraint.ForeignKey key when !key.notEnforced() -> references(key);
             case TableStatement.PartitionOf partition ->
                     requireOwner(ObjectKind.TABLE, partition.parent());
             case TableStatement.CreateTable create ->
@@ -427,8 +428,10 @@ public final class StatementPrivileges {
         }
     }
 
-    private void references(Constraint.ForeignKey key, @Nullable Relation referenced) {
-        if (referenced == null) {
+    /// Checks that the role may refer to the columns that a foreign key names.
+    public void references(Constraint.ForeignKey key) {
+        Relation referenced = named.relation(key.table());
+        if (referenced == null || principal.isSuperuser()) {
             return;
         }
         Securable object = Securable.of(referenced);

@@ -121,6 +121,13 @@ public record TableDescriptor(
         return key.isEnforced() && !disabledForeignKeys.contains(key.oid());
     }
 
+    /// Whether it has a NOT ENFORCED check or foreign key with this oid.
+    public boolean hasNotEnforced(long constraint) {
+        return checks.stream().anyMatch(each -> each.oid() == constraint && !each.isEnforced())
+                || foreignKeys.stream()
+                        .anyMatch(each -> each.oid() == constraint && !each.isEnforced());
+    }
+
     public boolean writesBlocked() {
         return blockedIn != 0;
     }

@@ -722,8 +722,7 @@ public final class DdlExecutor {
                                     Hierarchy.referencesAbove(target, schema).stream())
                             .toList()) {
                 TableDescriptor referring = reference.table();
-                if (targets.containsKey(referring.oid())
-                        || !(cascade || reference.key().isEnforced())) {
+                if (targets.containsKey(referring.oid()) || !reference.key().isEnforced()) {
                     continue;
                 }
                 if (!cascade) {

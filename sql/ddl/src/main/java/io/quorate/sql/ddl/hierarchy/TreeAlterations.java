@@ -66,7 +66,11 @@ public final class TreeAlterations {
         this.only = only;
     }
 
-    public void apply(List<AlterAction> actions, TableDescriptor table) {
+    public void apply(List<AlterAction> actions, TableDescriptor found) {
+        TableDescriptor table =
+                actions.getFirst() instanceof AlterAction.AddConstraint added
+                        ? withNameFreed(added.constraint(), found)
+                        : found;
         ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
         List<AlterAction> step =
                 actions.stream().map(each -> fallbacks.besideExisting(each, table)).toList();
@@ -436,6 +440,22 @@ public final class TreeAlterations {
             throw invalid("cannot drop generation expression from inherited column");
         }
         alterAll(List.of(drop), takeOver(table));
+    }
+
+    /// Drops the table's own NOT ENFORCED constraint if a new one takes its name, and returns the
+    /// table. In release 0.5.0 the name was still free.
+    private TableDescriptor withNameFreed(Constraint added, TableDescriptor table) {
+        Name name = added.name();
+        if (name == null
+                || !table.hasNotEnforced(ConstraintChanges.oidOf(name.text(), table))
+                || isInherited(name.text(), table)) {
+            return table;
+        }
+        session.notice("00000", "replacing NOT ENFORCED constraint \"" + name.text() + "\"");
+        applyToTree(
+                List.of(new AlterAction.DropConstraint(false, name, false, added.position())),
+                table);
+        return current(table);
     }
 
     private void addConstraint(AlterAction.AddConstraint add, TableDescriptor found) {

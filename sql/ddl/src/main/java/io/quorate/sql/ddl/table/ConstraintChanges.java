@@ -73,7 +73,11 @@ public final class ConstraintChanges {
             addChecks(builder, !check.notValid(), table, session);
         }
         if (add.constraint() instanceof Constraint.ForeignKey key) {
-            addReference(key, builder, table, session);
+            new ConstraintFallbacks(session)
+                    .define(
+                            key.name(),
+                            key.notEnforced(),
+                            () -> addReference(key, builder, table, session));
         }
     }
 
@@ -279,6 +283,7 @@ public final class ConstraintChanges {
             return key.withValidity(Validity.NOT_ENFORCED);
         }
         ForeignKeyDescriptor valid = key.withValidity(Validity.VALID);
+        ForeignKeys.checkTypes(valid, table, TableChanges.current(changes, target));
         ForeignKeys.validate(valid, table, TableChanges.current(changes, target), session);
         return valid;
     }

@@ -1,6 +1,8 @@
 package io.quorate.sql.ddl.table;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
@@ -15,12 +17,17 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
 import io.quorate.sql.parse.ast.build.Expressions;
 import io.quorate.sql.parse.ast.build.Trees;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces the constraints of PostgreSQL 18 that cannot be stored, each with a notice. The catalogs
 /// of version 15 cannot show a NOT NULL that is NOT VALID or NO INHERIT, so it becomes a CHECK there.
 /// Before cluster version 6 it does so in every database, and a NOT ENFORCED constraint is left out.
+/// Later that is left out only if it is invalid, because release 0.5.0 accepted any.
 public record ConstraintFallbacks(DdlSession session) {
+    /// The SQLSTATEs that blame a definition, and not the transaction or the cluster.
+    private static final Pattern INVALID = Pattern.compile("(?:0A|22|3F|42)...|55000");
+
     public TableStatement rewrite(TableStatement statement) {
         return (TableStatement) Trees.mapChildren(statement, part -> rewrite(part, null));
     }
@@ -44,8 +51,42 @@ public record ConstraintFallbacks(DdlSession session) {
                     leftOut(check);
             case Constraint.ForeignKey key when key.notEnforced() && !storesStates() ->
                     leftOut(key);
+            case Constraint.ForeignKey key when key.notEnforced() -> permitted(key);
             default -> node;
         };
+    }
+
+    /// Runs the definition of a constraint. If one that is NOT ENFORCED is invalid, a notice
+    /// replaces the error.
+    ///
+    /// @param definition changes nothing if it fails
+    void define(@Nullable Name name, boolean notEnforced, Runnable definition) {
+        try {
+            definition.run();
+        } catch (QuorateException error) {
+            if (!notEnforced || !INVALID.matcher(error.sqlState()).matches()) {
+                throw error;
+            }
+            session.notice("01000", subject(name) + " is not kept: " + error.message());
+        }
+    }
+
+    /// Leaves a NOT ENFORCED key out unless the role may refer to its target.
+    private Constraint permitted(Constraint.ForeignKey key) {
+        try {
+            new StatementPrivileges(
+                            session.changes().known(), session.searchPath(), session.principal())
+                    .references(key);
+            return key;
+        } catch (QuorateException error) {
+            if (!INVALID.matcher(error.sqlState()).matches()) {
+                throw error;
+            }
+            return new Constraint.WithoutEffect(
+                    key.name(),
+                    "%s (%s)".formatted(subject(key.name()), error.message()),
+                    key.position());
+        }
     }
 
     /// Turns ADD NOT NULL with NOT VALID or NO INHERIT into a CHECK if the column's own constraint has
@@ -68,11 +109,12 @@ public record ConstraintFallbacks(DdlSession session) {
     }
 
     private static Constraint leftOut(Constraint written) {
-        Name name = written.name();
         return new Constraint.WithoutEffect(
-                name,
-                "NOT ENFORCED constraint" + (name == null ? "" : " \"" + name.text() + "\""),
-                written.position());
+                written.name(), subject(written.name()), written.position());
+    }
+
+    private static String subject(@Nullable Name name) {
+        return "NOT ENFORCED constraint" + (name == null ? "" : " \"" + name.text() + "\"");
     }
 
     private boolean needsCheck(Constraint.NotNullOn written) {

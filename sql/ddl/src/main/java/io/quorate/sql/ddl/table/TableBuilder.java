@@ -555,46 +555,61 @@ public final class TableBuilder {
     }
 
     public List<CheckDescriptor> buildChecks(TableDescriptor table) {
+        ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
         List<CheckDescriptor> built = new ArrayList<>();
         for (PendingCheck check : checks) {
-            Name written = check.name();
-            String name = written != null ? written.text() : checkName(check, table);
-            built.add(
-                    new CheckDescriptor(
-                            newIds.getAsLong(),
-                            name,
-                            session.definitions().check(check.condition(), table),
-                            check.isEnforced() ? Validity.VALID : Validity.NOT_ENFORCED));
-            if (check.noInherit()) {
-                noInherit.add(built.getLast().oid());
-            }
+            fallbacks.define(
+                    check.name(), !check.isEnforced(), () -> built.add(buildCheck(check, table)));
+        }
+        return built;
+    }
+
+    private CheckDescriptor buildCheck(PendingCheck check, TableDescriptor table) {
+        Name written = check.name();
+        String name = written != null ? written.text() : checkName(check, table);
+        CheckDescriptor built =
+                new CheckDescriptor(
+                        newIds.getAsLong(),
+                        name,
+                        session.definitions().check(check.condition(), table),
+                        check.isEnforced() ? Validity.VALID : Validity.NOT_ENFORCED);
+        if (check.noInherit()) {
+            noInherit.add(built.oid());
         }
         return built;
     }
 
     /// The foreign keys of a table that is there in all other respects.
     public List<ForeignKeyDescriptor> buildReferences(TableDescriptor itself, Schema schema) {
+        ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
         List<ForeignKeyDescriptor> built = new ArrayList<>();
         for (PendingReference reference : references) {
-            Constraint.ForeignKey written = reference.written();
-            Name name = written.name();
-            built.add(
-                    ForeignKeys.resolve(
-                            written,
-                            reference.columns(),
-                            itself,
-                            ForeignKeys.referenced(written, itself, schema, session),
-                            schema,
-                            newIds.getAsLong(),
-                            name != null
-                                    ? name.text()
-                                    : names.chooseConstraint(
-                                            schemaName,
-                                            tableName,
-                                            String.join("_", reference.columns()),
-                                            "fkey")));
+            fallbacks.define(
+                    reference.written().name(),
+                    reference.written().notEnforced(),
+                    () -> built.add(buildReference(reference, itself, schema)));
         }
         return built;
+    }
+
+    private ForeignKeyDescriptor buildReference(
+            PendingReference reference, TableDescriptor itself, Schema schema) {
+        Constraint.ForeignKey written = reference.written();
+        Name name = written.name();
+        return ForeignKeys.resolve(
+                written,
+                reference.columns(),
+                itself,
+                ForeignKeys.referenced(written, itself, schema, session),
+                schema,
+                newIds.getAsLong(),
+                name != null
+                        ? name.text()
+                        : names.chooseConstraint(
+                                schemaName,
+                                tableName,
+                                String.join("_", reference.columns()),
+                                "fkey"));
     }
 
     /// A check is named after its column if it has just one, wherever it stands.

@@ -282,12 +282,12 @@ final class TypeChanges {
         for (ForeignKeyDescriptor key : after.foreignKeys()) {
             boolean isOwn = key.referencedTable() == after.oid();
             TableDescriptor referenced = isOwn ? after : schema.table(key.referencedTable());
-            if (referenced != null) {
+            if (referenced != null && key.isEnforced()) {
                 ForeignKeys.checkTypes(key, after, referenced);
             }
         }
         for (Schema.Reference reference : schema.referencesTo(after)) {
-            if (reference.table().oid() != after.oid()) {
+            if (reference.table().oid() != after.oid() && reference.key().isEnforced()) {
                 ForeignKeys.checkTypes(reference.key(), reference.table(), after);
             }
         }
