@@ -91,6 +91,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// Whether the session is in [#upgradeReads].
     private boolean isUpgrading;
 
+    private volatile boolean isPreferredVictim;
     private volatile @Nullable InternalTransaction transaction;
     private volatile @Nullable Thread thread;
 
@@ -394,6 +395,17 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     public void yieldInDeadlocks() {
         Check.that(timeoutMillis.getAsLong() > 0, "a hidden wait has a timeout");
         detectsDeadlocks = false;
+    }
+
+    /// Sets whether the session counts as the youngest member of a deadlock. That applies only to
+    /// its waits on this node.
+    public void setPreferredVictim(boolean isPreferred) {
+        isPreferredVictim = isPreferred;
+    }
+
+    /// From any thread.
+    boolean isPreferredVictim() {
+        return isPreferredVictim;
     }
 
     /// Takes a lock unless that means waiting for another session.

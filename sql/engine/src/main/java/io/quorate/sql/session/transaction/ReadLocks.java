@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A change that already waits at the first write may hold what the transaction needs next. So the
 /// lock in its way becomes YIELDING_SHARE, which the change passes in a deadlock, and the commit
-/// repeats the upgrade and the check for that lock.
+/// repeats the upgrade and the check for that lock. If the transaction also writes to that table, the
+/// change cannot pass. The transaction is then the victim of their deadlock, whatever its age.
 public final class ReadLocks {
     private final SchemaManager schemas;
     private final SessionLocks locks;
@@ -243,7 +244,9 @@ public final class ReadLocks {
         isWriter = true;
         restartPoint = null;
         hasYieldingLock = !yieldingReads().isEmpty();
-        if (!hasYieldingLock) {
+        if (hasYieldingLock) {
+            locks.setPreferredVictim(true);
+        } else {
             earlierReads.clear();
         }
     }
@@ -268,13 +271,14 @@ public final class ReadLocks {
         return reads;
     }
 
-    /// As [#beginWriting], but returns false where that might wait.
+    /// As [#beginWriting], before a statement is forwarded. Returns false where that might wait, or
+    /// if the transaction is the preferred victim of deadlocks, which a delegate would not know.
     public boolean tryBeginWriting() {
         if (!isWriter && locks.hasContendedRead()) {
             return false;
         }
         beginWriting();
-        return true;
+        return !hasYieldingLock;
     }
 
     private void requireCurrent(Collection<Relation> reads, boolean hasWaited) {
@@ -366,6 +370,9 @@ public final class ReadLocks {
     void endTransaction() {
         earlierReads.clear();
         isWriter = false;
+        if (hasYieldingLock) {
+            locks.setPreferredVictim(false);
+        }
         hasYieldingLock = false;
         restartPoint = null;
         hasGivenUp = false;

@@ -1,10 +1,13 @@
 package io.quorate.tests.sim.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -275,6 +278,44 @@ class ReaderWaitsTest {
         assertThat(reader.ask("COMMIT")).isEqualTo("ERROR 40001");
         assertThat(migration.answer()).isEmpty();
         assertThat(reader.ask("SELECT n FROM u")).isEqualTo("1");
+    }
+
+    @Test
+    void anOlderReaderIsTheVictimOfADeadlockWithTheChangeThatWaitsForIt() {
+        assertAll(
+                IntStream.range(0, 3)
+                        .mapToObj(database::connect)
+                        .flatMap(older ->
+                                Stream.of(
+                                                "UPDATE t SET n = 1",
+                                                "UPDATE u SET n = 1",
+                                                "ALTER TABLE u ALTER n SET DEFAULT 1")
+                                        .map(held -> () -> losesDeadlock(older, held))));
+    }
+
+    private void losesDeadlock(Session older, String held) {
+        older.run("BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE t; SELECT pg_sleep(1)");
+        migration.send("BEGIN; " + held + "; ALTER TABLE t ALTER n TYPE int");
+        assertThat(migration.endsWithin(Duration.ofSeconds(1))).isFalse();
+        String answer =
+                older.ask("UPDATE t SET n = 2 WHERE id = 1; UPDATE u SET n = 2 WHERE id = 1");
+        older.run("ROLLBACK");
+        String migrated = migration.answer();
+        migration.run("COMMIT");
+        assertThat(List.of(answer, migrated)).as(held).containsExactly("ERROR 40P01", "");
+    }
+
+    @Test
+    void theNextTransactionOfAnAwaitedReaderHasItsOwnAge() {
+        beginCycle("SELECT 1", "ALTER TABLE t ADD x int");
+        reader.run("INSERT INTO log VALUES (1); COMMIT");
+        assertThat(migration.answer()).isEmpty();
+
+        reader.run("BEGIN; UPDATE t SET n = 1; SELECT pg_sleep(1)");
+        other.run("BEGIN; UPDATE u SET n = 2");
+        reader.send("UPDATE u SET n = 1");
+        assertThat(other.ask("UPDATE t SET n = 2")).isEqualTo("ERROR 40P01");
+        assertThat(reader.answer()).isEmpty();
     }
 
     @Test
