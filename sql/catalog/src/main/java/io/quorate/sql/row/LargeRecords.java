@@ -1,14 +1,11 @@
 package io.quorate.sql.row;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.BlockCompression;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.StatementMemory;
-import java.util.zip.DataFormatException;
-import java.util.zip.Deflater;
-import java.util.zip.Inflater;
 
 /// Compresses the [records][IndexRecords] that might not fit the 16 MiB of a stored row. The
 /// expression of an inverted index can give more than that for a row that fits.
@@ -19,7 +16,7 @@ final class LargeRecords {
     /// Leaves room for the key.
     private static final int PLAIN_BYTES_MAX = 15 << 20;
 
-    private static final int CHUNK_BYTES = 16 << 10;
+    private static final int BLOCK_BYTES = 1 << 20;
 
     private LargeRecords() {}
 
@@ -31,14 +28,11 @@ final class LargeRecords {
         ByteWriter out = new ByteWriter();
         out.putByte(COMPRESSED);
         out.putVarInt(plain.length());
-        try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
-            deflater.setInput(plain.asByteBuffer());
-            deflater.finish();
-            byte[] chunk = new byte[CHUNK_BYTES];
-            while (!deflater.finished()) {
-                Cancellation.step();
-                out.putRaw(chunk, 0, deflater.deflate(chunk));
-            }
+        ByteReader in = new ByteReader(plain);
+        while (in.remaining() > 0) {
+            Cancellation.step();
+            out.putBytes(
+                    BlockCompression.compress(in.getRaw(Math.min(in.remaining(), BLOCK_BYTES))));
         }
         return out.length() < plain.length() ? out.intoSlice() : plain;
     }
@@ -51,15 +45,11 @@ final class LargeRecords {
         ByteReader in = new ByteReader(stored.slice(1));
         int length = in.getVarInt();
         StatementMemory.need(length);
-        byte[] plain = new byte[length];
-        try (Inflater inflater = new Inflater()) {
-            inflater.setInput(in.getRaw(in.remaining()).asByteBuffer());
-            if (inflater.inflate(plain) != length) {
-                throw new CorruptBytes("a compressed index record ends early");
-            }
-        } catch (DataFormatException damaged) {
-            throw new CorruptBytes("a compressed index record is damaged: " + damaged.getMessage());
+        ByteWriter plain = new ByteWriter(length);
+        while (plain.length() < length) {
+            plain.putRaw(BlockCompression.decompress(in.getBytes(), length - plain.length()));
         }
-        return ByteSlice.wrap(plain);
+        in.expectEnd();
+        return plain.intoSlice();
     }
 }
