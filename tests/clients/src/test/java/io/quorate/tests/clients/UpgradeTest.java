@@ -10,6 +10,8 @@ import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.status.ClusterStatus;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -36,6 +38,7 @@ class UpgradeTest {
     private static final Path THIRD = Path.of("src/test/resources/upgrade/0.3.0");
     private static final Path FOURTH = Path.of("src/test/resources/upgrade/0.4.0");
     private static final Path FIFTH = Path.of("src/test/resources/upgrade/0.5.0");
+    private static final Path SIXTH = Path.of("src/test/resources/upgrade/0.6.0");
     private static final Path FLOATS = Path.of("src/test/resources/upgrade/0.4.0-floats");
     private static final String INCLUDE = "\\ir ";
     private static final String CONNECT = "\\connect ";
@@ -218,11 +221,13 @@ class UpgradeTest {
         }
     }
 
-    /// The fixtures from 0.3.0 on, each with the objects of its predecessor.
+    /// The fixtures from 0.3.0 on, each with the objects of its predecessor. Only the long tier opens one whose formats
+    /// are still the current ones.
     static List<Path> laterFixtures() {
-        return List.of(THIRD, FOURTH, FIFTH);
+        return Tier.isLong() ? List.of(THIRD, FOURTH, FIFTH, SIXTH) : List.of(THIRD, FOURTH, FIFTH);
     }
 
+    @Scaled
     @ParameterizedTest
     @MethodSource("laterFixtures")
     void dataIsReadWrittenAndAltered(Path fixture, @TempDir Path data) throws Exception {
@@ -242,6 +247,7 @@ class UpgradeTest {
         }
     }
 
+    @Scaled
     @ParameterizedTest
     @MethodSource("laterFixtures")
     void encryptedBackupIsRestored(Path fixture, @TempDir Path data, @TempDir Path backups)
@@ -259,6 +265,7 @@ class UpgradeTest {
     }
 
     /// `slots.sql` omits the 32-bit transaction id of Begin messages, which is not stored.
+    @Scaled
     @ParameterizedTest
     @MethodSource("laterFixtures")
     void slotDeliversItsUnconsumedChanges(Path fixture, @TempDir Path data) throws Exception {
@@ -299,8 +306,33 @@ class UpgradeTest {
         if (!fixture.equals(THIRD)) {
             changesObjectsOfFourthFixture(cluster);
         }
-        if (fixture.equals(FIFTH)) {
+        if (fixture.equals(FIFTH) || fixture.equals(SIXTH)) {
             changesObjectsOfFifthFixture(cluster);
+        }
+        if (fixture.equals(SIXTH)) {
+            changesObjectsOfSixthFixture(cluster);
+        }
+    }
+
+    private static void changesObjectsOfSixthFixture(LocalCluster cluster) throws SQLException {
+        try (Connection latest = connect(cluster, 0, "latest?user=quorate")) {
+            fails(latest, "23505", "INSERT INTO term VALUES (4, 'CAFE')");
+            fails(latest, "23502", "INSERT INTO seat VALUES (4)");
+            fails(latest, "23505", "INSERT INTO seat VALUES (1, 'Cy')");
+            execute(
+                    latest,
+                    "INSERT INTO seat VALUES (4, 'Di')",
+                    "UPDATE seat SET no = 3 - no WHERE no < 3",
+                    "UPDATE echo SET word = 'b'");
+
+            // The index's record names the old entry, which the new function cannot compute.
+            execute(
+                    latest,
+                    "CREATE OR REPLACE FUNCTION plain(word text) RETURNS text IMMUTABLE RETURN word",
+                    "DELETE FROM term",
+                    "INSERT INTO term VALUES (5, 'cafe')");
+            assertThat(query(latest, "SELECT cron.schedule('yearly', '0 0 1 1 *', 'SELECT') > 1"))
+                    .containsExactly("t");
         }
     }
 
