@@ -85,12 +85,21 @@ final class InheritedParts {
 
     /// @param tellsMerge whether a check that the child has already is worth a notice
     void giveCheck(CheckDescriptor check, TableDescriptor found, boolean tellsMerge) {
+        if (check.isEnforced()) {
+            ConstraintChanges.freeName(check.name(), current(found), session);
+        }
         TableDescriptor child = current(found);
         CheckDescriptor own = checkNamed(check.name(), child);
-        if (own == null
-                ? child.hasConstraint(check.name())
-                : !session.definitions()
-                        .areSame(own.expressionSql(), check.expressionSql(), child)) {
+        boolean clashes =
+                own == null
+                        ? child.hasConstraint(check.name())
+                        : !session.definitions()
+                                .areSame(own.expressionSql(), check.expressionSql(), child);
+        // A NOT ENFORCED check gives way to the child's constraint, which stays the child's own.
+        if (!check.isEnforced() && (clashes || (own != null && own.isEnforced()))) {
+            return;
+        }
+        if (clashes) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_OBJECT,
                     "constraint \"%s\" for relation \"%s\" already exists"
@@ -131,7 +140,7 @@ final class InheritedParts {
         }
     }
 
-    private static void requireMergeable(
+    static void requireMergeable(
             CheckDescriptor check, CheckDescriptor own, TableDescriptor child) {
         boolean isNoInherit = child.inheritance().noInherit().contains(own.oid());
         if (isNoInherit

@@ -140,15 +140,20 @@ final class ParentRules {
         parent.visibleColumns()
                 .forEach(column -> ColumnChanges.requireSameGeneration(column, child, binder));
         for (CheckDescriptor check : Hierarchy.inheritableChecks(parent)) {
+            if (!check.isEnforced()) {
+                continue;
+            }
             CheckDescriptor own = InheritedParts.checkNamed(check.name(), child);
             if (own != null && !binder.areSame(own.expressionSql(), check.expressionSql(), child)) {
                 throw unlike(
                         "child table \"%s\" has different definition for check constraint \"%s\""
                                 .formatted(child.name(), check.name()));
             }
+            if (own != null && !own.isEnforced()) {
+                InheritedParts.requireMergeable(check, own, child);
+            }
             // Earlier releases took the same condition under any name.
             if (own == null
-                    && check.isEnforced()
                     && child.checks().stream()
                             .noneMatch(
                                     each -> each.expressionSql().equals(check.expressionSql()))) {

@@ -11,7 +11,6 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
-import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -442,7 +441,7 @@ public final class TreeAlterations {
         alterAll(List.of(drop), takeOver(table));
     }
 
-    /// Drops the table's own NOT ENFORCED constraint if a new one takes its name, and returns the
+    /// Drops the table's NOT ENFORCED constraint if a new one takes its name, and returns the
     /// table. In release 0.5.0 the name was still free.
     private TableDescriptor withNameFreed(Constraint added, TableDescriptor table) {
         Name name = added.name();
@@ -470,7 +469,7 @@ public final class TreeAlterations {
                         ? !check.noInherit()
                         : found.isPartitioned();
         if (constraint instanceof Constraint.Check check && isInherited) {
-            if (leavesChildrenOut(found)) {
+            if (leavesChildrenOut(found) && !check.notEnforced()) {
                 throw invalid(ADDED);
             }
             if (makesLocal(check, found)) {
@@ -519,26 +518,12 @@ public final class TreeAlterations {
         session.notice(
                 "00000", "merging constraint \"" + known.name() + "\" with inherited definition");
         parts.link(table, known.oid(), 0);
-        if (!check.notEnforced() && !known.validated()) {
-            takeOver(table)
-                    .forEach(each -> enforce(known.name(), !check.notValid(), current(each)));
+        if (!check.notEnforced() && !check.notValid() && !known.validated()) {
+            alterAll(
+                    List.of(new AlterAction.ValidateConstraint(new Name(known.name(), 0), 0)),
+                    takeOver(table));
         }
         return true;
-    }
-
-    /// Makes an inherited check as strict as the declaration that is merged with it.
-    private void enforce(String name, boolean validates, TableDescriptor table) {
-        List<CheckDescriptor> checks =
-                table.checks().stream()
-                        .map(each ->
-                                each.name().equals(name) && !each.isEnforced()
-                                        ? each.withValidity(Validity.NOT_VALID)
-                                        : each)
-                        .toList();
-        changes.put(table.withChecks(checks));
-        if (validates) {
-            alter(List.of(new AlterAction.ValidateConstraint(new Name(name, 0), 0)), table);
-        }
     }
 
     private void dropConstraint(AlterAction.DropConstraint drop, TableDescriptor table) {
@@ -685,9 +670,16 @@ public final class TreeAlterations {
         return names;
     }
 
+    /// Whether a parent requires the constraint of the table. A child may lack a NOT ENFORCED check.
     private boolean isInherited(String constraint, TableDescriptor table) {
-        return table.inheritance().originOf(ConstraintChanges.oidOf(constraint, table)) != 0
-                || Hierarchy.parentsWithCheck(constraint, table, changes.known()) > 0;
+        List<CheckDescriptor> above =
+                Hierarchy.parents(table, changes.known()).stream()
+                        .flatMap(parent -> Hierarchy.inheritableChecks(parent).stream())
+                        .filter(check -> check.name().equals(constraint))
+                        .toList();
+        return above.isEmpty()
+                ? table.inheritance().originOf(ConstraintChanges.oidOf(constraint, table)) != 0
+                : above.stream().anyMatch(CheckDescriptor::isEnforced);
     }
 
     private static boolean isHandedDownCheck(String name, TableDescriptor table) {

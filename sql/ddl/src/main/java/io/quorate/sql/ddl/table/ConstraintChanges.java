@@ -228,10 +228,23 @@ public final class ConstraintChanges {
             session.notice("00000", message + ", skipping");
             return;
         }
+        drop(name, found, drop.cascade(), session);
+    }
+
+    private static void drop(
+            String name, TableDescriptor table, boolean cascade, DdlSession session) {
         Cascade.drop(
-                new CommentTarget(CommentTarget.CONSTRAINT, oidOf(name, found), 0),
-                drop.cascade(),
+                new CommentTarget(CommentTarget.CONSTRAINT, oidOf(name, table), 0),
+                cascade,
                 session);
+    }
+
+    /// Drops the table's constraint of this name with a notice, if that is NOT ENFORCED.
+    public static void freeName(String name, TableDescriptor table, DdlSession session) {
+        if (table.hasNotEnforced(oidOf(name, table))) {
+            session.notice("00000", "replacing NOT ENFORCED constraint \"" + name + "\"");
+            drop(name, table, false, session);
+        }
     }
 
     /// ALTER CONSTRAINT, which only foreign keys have.

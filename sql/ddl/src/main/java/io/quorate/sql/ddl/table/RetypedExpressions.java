@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.stored.BoundForms;
@@ -47,10 +48,12 @@ final class RetypedExpressions {
     }
 
     private TableDescriptor fitAll() {
-        List<CheckDescriptor> checks = new ArrayList<>(after.checks());
-        checks.replaceAll(check ->
-                check.withExpression(
-                        rebind(check.expressionSql(), tree -> binder.check(tree, after))));
+        List<CheckDescriptor> checks = new ArrayList<>();
+        ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
+        for (CheckDescriptor check : after.checks()) {
+            fallbacks.define(
+                    new Name(check.name(), 0), !check.isEnforced(), () -> checks.add(fit(check)));
+        }
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : after.columns()) {
             String sql = column.defaultSql();
@@ -60,6 +63,11 @@ final class RetypedExpressions {
             columns.add(column.withDefault(sql));
         }
         return after.change().checks(checks).columns(columns).build();
+    }
+
+    private CheckDescriptor fit(CheckDescriptor check) {
+        return check.withExpression(
+                rebind(check.expressionSql(), tree -> binder.check(tree, after)));
     }
 
     private String bindKey(Expression tree) {
