@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.BoundStatement.BoundDelete;
 import io.quorate.sql.algebra.BoundStatement.BoundUpdate;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.bind.dml.ReturningBinder.Version;
 import io.quorate.sql.bind.query.CommonTables;
 import io.quorate.sql.bind.query.ExpressionBinder;
@@ -23,6 +24,7 @@ import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.With;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +55,11 @@ public final class ChangeBinder {
     }
 
     /// The rows to change: the table's columns, the key, then what FROM or USING adds.
-    private record Source(Target target, Rel rel, Scope scope, CommonTables commonTables) {
+    ///
+    /// @param clauses what the statement's FROM, USING and WHERE compute from such a row, without
+    ///     the conditions of the views that it changes
+    private record Source(
+            Target target, Rel rel, List<Expr> clauses, Scope scope, CommonTables commonTables) {
         TableDescriptor table() {
             return target.table();
         }
@@ -91,7 +97,7 @@ public final class ChangeBinder {
                         returning.stream().map(Output::expr).toList(),
                         returning.stream().map(Output::column).toList(),
                         whole ? binding.parameters().finished() : List.of());
-        return ChangePolicies.apply(bound, source.target(), binding);
+        return ChangePolicies.apply(bound, source.clauses(), source.target(), binding);
     }
 
     public BoundDelete bind(DataStatement.Delete delete) {
@@ -114,7 +120,7 @@ public final class ChangeBinder {
                         returning.stream().map(Output::expr).toList(),
                         returning.stream().map(Output::column).toList(),
                         whole ? binding.parameters().finished() : List.of());
-        return ChangePolicies.apply(bound, source.target(), binding);
+        return ChangePolicies.apply(bound, source.clauses(), source.target(), binding);
     }
 
     private Source source(
@@ -132,16 +138,22 @@ public final class ChangeBinder {
         CommonTables commonTables = new CommonTables(binding, queries, outer);
         Scope base = commonTables.define(with);
         FromBinder from = new FromBinder(binding, queries);
-        FromBinder.Item item = from.bind(names.item(target.alias(), true), others, base);
+        FromBinder.Item rows = names.item(target.alias(), true);
+        FromBinder.Item item = from.bind(rows, others, base);
         Scope scope = item.scope(base);
         Rel rel = item.rel();
+        List<Expr> clauses = new ArrayList<>();
+        for (Rel join = rel; join != rows.rel(); join = join.inputs().getFirst()) {
+            clauses.addAll(Rels.expressions(join));
+        }
         if (where != null) {
             Expr condition =
                     new ExpressionBinder(binding, scope, Place.WHERE).bindCondition(where, "WHERE");
+            clauses.add(condition);
             rel = new Rel.Filter(rel, changed.guarded(condition));
         }
         commonTables.sourceBound();
-        return new Source(changed, rel, scope, commonTables);
+        return new Source(changed, rel, clauses, scope, commonTables);
     }
 
     private List<Output> returning(

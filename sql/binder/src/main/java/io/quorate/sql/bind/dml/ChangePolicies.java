@@ -15,7 +15,6 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
-import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.bind.query.Policies;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.scope.Binding;
@@ -71,18 +70,22 @@ final class ChangePolicies {
                 : new ChangePolicies(policies, target.table()).insert(insert);
     }
 
-    static BoundUpdate apply(BoundUpdate update, Target target, Binding binding) {
+    /// @param clauses the expressions of the statement's own FROM and WHERE
+    static BoundUpdate apply(
+            BoundUpdate update, List<Expr> clauses, Target target, Binding binding) {
         Policies policies = Policies.of(target, binding);
         return policies == null
                 ? update
-                : new ChangePolicies(policies, target.table()).update(update);
+                : new ChangePolicies(policies, target.table()).update(update, clauses);
     }
 
-    static BoundDelete apply(BoundDelete delete, Target target, Binding binding) {
+    /// @param clauses the expressions of the statement's own USING and WHERE
+    static BoundDelete apply(
+            BoundDelete delete, List<Expr> clauses, Target target, Binding binding) {
         Policies policies = Policies.of(target, binding);
         return policies == null
                 ? delete
-                : new ChangePolicies(policies, target.table()).delete(delete);
+                : new ChangePolicies(policies, target.table()).delete(delete, clauses);
     }
 
     static BoundMerge apply(BoundMerge merge, Target target, Binding binding) {
@@ -119,9 +122,9 @@ final class ChangePolicies {
                 insert.parameterTypes());
     }
 
-    private BoundUpdate update(BoundUpdate update) {
+    private BoundUpdate update(BoundUpdate update, List<Expr> clauses) {
         boolean reads =
-                readsTarget(update.source())
+                readTarget(clauses)
                         || readTarget(values(update.assignments()))
                         || readTarget(update.returning())
                         || readFrom(update.source().types().size(), update.returning());
@@ -137,8 +140,8 @@ final class ChangePolicies {
                 update.parameterTypes());
     }
 
-    private BoundDelete delete(BoundDelete delete) {
-        boolean reads = readsTarget(delete.source()) || readTarget(delete.returning());
+    private BoundDelete delete(BoundDelete delete, List<Expr> clauses) {
+        boolean reads = readTarget(clauses) || readTarget(delete.returning());
         return (BoundDelete)
                 delete.mapSource(
                         source -> policies.secure(source, commands(Command.DELETE, reads)));
@@ -224,15 +227,6 @@ final class ChangePolicies {
         }
         return commandOf(branch.action()) == Command.SELECT
                 || expressions.stream().anyMatch(each -> Exprs.slots(each).length() > firstSlot);
-    }
-
-    /// @param source of an UPDATE or DELETE, whose rows begin with the target's at every level
-    private boolean readsTarget(Rel source) {
-        return source instanceof Rel.With with
-                ? readsTarget(with.body())
-                : !source.inputs().isEmpty()
-                        && (readTarget(Rels.expressions(source))
-                                || readsTarget(source.inputs().getFirst()));
     }
 
     private boolean readTarget(List<Expr> expressions) {
