@@ -20,6 +20,7 @@ import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.PolicyDescriptor.Command;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.type.SqlType;
@@ -76,7 +77,8 @@ final class ChangePolicies {
         Policies policies = Policies.of(target, binding);
         return policies == null
                 ? update
-                : new ChangePolicies(policies, target.table()).update(update, clauses);
+                : new ChangePolicies(policies, target.table())
+                        .update(update, clauses, readsConstant(target, binding));
     }
 
     /// @param clauses the expressions of the statement's own USING and WHERE
@@ -85,7 +87,18 @@ final class ChangePolicies {
         Policies policies = Policies.of(target, binding);
         return policies == null
                 ? delete
-                : new ChangePolicies(policies, target.table()).delete(delete, clauses);
+                : new ChangePolicies(policies, target.table())
+                        .delete(delete, clauses, readsConstant(target, binding));
+    }
+
+    /// Whether the statement names a constant column of its target view. Such a read leaves no
+    /// reference to the table in the bound expressions.
+    private static boolean readsConstant(Target target, Binding binding) {
+        List<Target.Seen> columns = target.columns();
+        return target.named() instanceof ViewDescriptor view
+                && binding.privileges()
+                        .columnsOf(view.oid())
+                        .anyMatch(number -> Exprs.slots(columns.get(number - 1).value()).isEmpty());
     }
 
     static BoundMerge apply(BoundMerge merge, Target target, Binding binding) {
@@ -122,9 +135,10 @@ final class ChangePolicies {
                 insert.parameterTypes());
     }
 
-    private BoundUpdate update(BoundUpdate update, List<Expr> clauses) {
+    private BoundUpdate update(BoundUpdate update, List<Expr> clauses, boolean readsConstant) {
         boolean reads =
-                readTarget(clauses)
+                readsConstant
+                        || readTarget(clauses)
                         || readTarget(values(update.assignments()))
                         || readTarget(update.returning())
                         || readFrom(update.source().types().size(), update.returning());
@@ -140,8 +154,8 @@ final class ChangePolicies {
                 update.parameterTypes());
     }
 
-    private BoundDelete delete(BoundDelete delete, List<Expr> clauses) {
-        boolean reads = readTarget(clauses) || readTarget(delete.returning());
+    private BoundDelete delete(BoundDelete delete, List<Expr> clauses, boolean readsConstant) {
+        boolean reads = readsConstant || readTarget(clauses) || readTarget(delete.returning());
         return (BoundDelete)
                 delete.mapSource(
                         source -> policies.secure(source, commands(Command.DELETE, reads)));
