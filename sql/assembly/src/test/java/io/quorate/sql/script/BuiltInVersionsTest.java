@@ -30,7 +30,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /// Compares the built-in objects with those of the releases.
 public final class BuiltInVersionsTest {
     private static final List<Release> RELEASES =
-            List.of(new Release("0.3.0", 3), new Release("0.4.0", 4), new Release("0.5.0", 5));
+            List.of(
+                    new Release("0.3.0", 3),
+                    new Release("0.4.0", 4),
+                    new Release("0.5.0", 5),
+                    new Release("0.6.0", 6));
     private static final Path VERSIONS =
             Path.of("../catalog/src/main/resources/io/quorate/sql/version/released.tsv");
     private static final int LINE_CHARS_MAX = 120;
