@@ -16,11 +16,12 @@ final class HostRuleNotes {
             """;
 
     /// Rebuilds the lines for TCP connections to databases. Of the options other than
-    /// `clientcert` it keeps only the names, since their values may be secrets.
+    /// `clientcert` it keeps only the names, since their values may be secrets. The text is ASCII,
+    /// because the source may have any encoding.
     private static final String LINES =
             """
             SELECT concat_ws(' ', type, %s, %s, address, netmask, auth_method,
-                (SELECT string_agg(CASE WHEN o LIKE 'clientcert=%%' THEN o ELSE split_part(o, '=', 1) || '=…' END, ' ') FROM unnest(options) o))
+                (SELECT string_agg(CASE WHEN o LIKE 'clientcert=%%' THEN o ELSE split_part(o, '=', 1) || '=...' END, ' ') FROM unnest(options) o))
             FROM pg_hba_file_rules WHERE error IS NULL AND type <> 'local' AND database <> '{replication}' ORDER BY line_number
             """
                     .formatted(listOf("database"), listOf("user_name"));
