@@ -195,6 +195,10 @@ final class PatternReader {
         if (!sees("-]") && skip("-")) {
             last = namedClass(options) == null ? endpoint(options) : END;
             if (last < first) {
+                // PostgreSQL reads one token ahead, so a bad escape there is the first error.
+                if (sees("\\") && namedClass(options) == null) {
+                    endpoint(options);
+                }
                 throw invalid("invalid character range");
             }
         }
