@@ -124,6 +124,8 @@ configure_jvm() {
   # RocksDB's cache is filled and evicted by many threads. glibc would give each an arena that keeps what was freed there.
   arenas=$((${share:-0} / 4096))
   export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-$((arenas < 2 ? 2 : arenas > 32 ? 32 : arenas))}"
+  # glibc would also keep the memory of the JIT's and the compactions' largest peak. Other C libraries ignore this.
+  jvm+=(-XX:TrimNativeHeapInterval=60000 -Xlog:trimnative=off)
 
   # Last, so that they override the defaults. Split at white space, without expanding the * of -Xlog:gc*.
   read -r -d '' -a extra <<<"${QUORATE_JAVA_OPTS:-}" || true
