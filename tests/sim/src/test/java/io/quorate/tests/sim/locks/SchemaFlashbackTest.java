@@ -75,6 +75,18 @@ class SchemaFlashbackTest {
     }
 
     @Test
+    void theFunctionsOfAnExtensionReturnWithTheirAttributesAndPrivileges() {
+        admin.run("CREATE SCHEMA s; CREATE EXTENSION hstore SCHEMA s");
+        admin.run("ALTER FUNCTION s.akeys STABLE; REVOKE ALL ON FUNCTION s.akeys FROM PUBLIC");
+        admin.run("DROP SCHEMA s CASCADE");
+        admin.run("FLASHBACK SCHEMA s TO BEFORE DROP");
+        assertThat(
+                        other.ask(
+                                "SELECT concat(provolatile, proacl) FROM pg_proc WHERE proname = 'akeys'"))
+                .isEqualTo("s{quorate=X/quorate}");
+    }
+
+    @Test
     void theMembersOfAnExtensionReturnOnlyWithIt() {
         admin.run(
                 "CREATE SCHEMA s; CREATE EXTENSION lo SCHEMA s; CREATE TABLE s.t AS SELECT 7::s.lo AS c");
