@@ -102,7 +102,7 @@ final class CollationsTest {
             }
             run(quorate, setting());
             String sql = statements.apply(pick("heap", "indexed", "indexed", "parted"));
-            Answer expected = postgres.ask(withoutSemiJoin(sql));
+            Answer expected = postgres.ask(withUnicodeCase(withoutSemiJoin(sql)));
             Answer actual = quorate.ask(sql);
             assertThat(expected).as(sql).isInstanceOf(Answer.Rows.class);
             if (!actual.equals(expected)) {
@@ -117,6 +117,11 @@ final class CollationsTest {
     /// and then misses rows. OFFSET makes it run the subquery for each row.
     private static String withoutSemiJoin(String sql) {
         return sql.replace("AND i.id < 9)", "AND i.id < 9 OFFSET 0)");
+    }
+
+    /// Quorate's `C` maps the case of all letters, as the manual says. PostgreSQL's maps only ASCII.
+    private static String withUnicodeCase(String sql) {
+        return sql.replace("COLLATE \"C\") ILIKE", "COLLATE \"und-x-icu\") ILIKE");
     }
 
     private static void run(PostgresConnection connection, String sql) {
