@@ -9,6 +9,7 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.RowPrograms.Memo;
 import io.quorate.region.api.RowPrograms.Recall;
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.row.ColumnSource;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// One run of a fragment over a page of rows, batch by batch.
 final class FragmentRun implements RowPrograms.Run {
     private static final int BATCH_ROWS = 1_024;
+
+    /// The most values in all columns of a batch. A fragment with very many expressions has shorter batches.
+    private static final int BATCH_VALUES_MAX = 1 << 20;
 
     /// A batch ends with about as many bytes of stored rows, and a page with as many bytes of result rows.
     static final long BYTES_MAX = 1L << 20;
@@ -77,7 +81,7 @@ final class FragmentRun implements RowPrograms.Run {
     FragmentRun(
             Fragment fragment, Functions functions, RowFunctions rowFunctions, MemoryPool memory) {
         this.memory = memory;
-        int capacity = batchRows(fragment);
+        int capacity = Math.clamp(BATCH_VALUES_MAX / columnCount(fragment), 1, batchRows(fragment));
         selected = new int[capacity];
         sources = fragment.columns();
 
@@ -111,6 +115,22 @@ final class FragmentRun implements RowPrograms.Run {
                         && rows.order().isEmpty()
                 ? Math.clamp(rows.limit(), 1, BATCH_ROWS)
                 : BATCH_ROWS;
+    }
+
+    /// An upper bound on the stored and computed columns of a batch, which is at least 1.
+    private static int columnCount(Fragment fragment) {
+        int count = 1 + fragment.columns().size() + Kernels.columnsFor(fragment.filter());
+        if (fragment.output() instanceof Fragment.Output.Rows rows) {
+            count += Kernels.columnsFor(rows.computed());
+        } else if (fragment.output() instanceof Fragment.Output.Groups groups) {
+            count += Kernels.columnsFor(groups.keys());
+            for (Fragment.Call call : groups.calls()) {
+                Expr filter = call.filter();
+                count += Kernels.columnsFor(call.arguments());
+                count += filter == null ? 1 : 1 + Kernels.columnsFor(List.of(filter));
+            }
+        }
+        return count;
     }
 
     @Override

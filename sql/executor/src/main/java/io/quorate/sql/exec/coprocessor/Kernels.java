@@ -8,7 +8,6 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.vector.Column;
-import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +18,28 @@ final class Kernels {
     private final int capacity;
     private final RowFunctions rowFunctions;
 
+    /// The input of the function that is being called row by row.
+    private final @Nullable Object[] row;
+
     /// @param columns that the expressions read, filled anew for each batch
     /// @param capacity the most rows of a batch
     Kernels(Column[] columns, int capacity, RowFunctions rowFunctions) {
         this.columns = columns;
         this.capacity = capacity;
         this.rowFunctions = rowFunctions;
+        row = new Object[columns.length];
+    }
+
+    /// An upper bound on the number of columns that the kernels of these expressions allocate.
+    static int columnsFor(List<Expr> expressions) {
+        int count = 0;
+        for (Expr expr : expressions) {
+            boolean isSplit =
+                    expr instanceof Expr.Cast
+                            || (expr instanceof Expr.Call && expr.children().size() == 2);
+            count += isSplit ? 1 + columnsFor(expr.children()) : 1;
+        }
+        return count;
     }
 
     Kernel of(Expr expr) {
@@ -174,10 +189,8 @@ final class Kernels {
 
     private Kernel byRow(Expr expr) {
         RowFunctions.RowFunction function = rowFunctions.compile(expr);
-        BitSet slots = Exprs.slots(expr);
-        int[] read = slots.stream().toArray();
+        int[] read = Exprs.slots(expr).stream().toArray();
         Column result = new Column(expr.type(), capacity);
-        @Nullable Object[] row = new Object[slots.length()];
         return (rows, count) -> {
             for (int i = 0; i < count; i++) {
                 for (int slot : read) {

@@ -187,6 +187,14 @@ final class LargeValuesTest {
     }
 
     @Test
+    void aPushedFilterWithManyConditionsFitsTheHeap() throws IOException {
+        expect(
+                "SELECT count(*) FROM small WHERE id % 3 > 0 AND "
+                        + joined(20_000, i -> "id + " + i + " <> 0", " AND "),
+                "2");
+    }
+
+    @Test
     void longChainsAreAnswered() throws IOException {
         expect(
                 "SELECT count(*) FROM (" + joined(2_000, i -> "SELECT " + i, " UNION ALL ") + ") s",
