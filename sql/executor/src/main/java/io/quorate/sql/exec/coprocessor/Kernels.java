@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// Makes kernels over the columns of a run: loops over numbers for what is made of them alone, calls row
 /// by row for everything else.
 final class Kernels {
+    /// A computed object may take hundreds of bytes that no account counts, so its column counts as this many.
+    private static final int OBJECT_WEIGHT = 16;
+
     private final Column[] columns;
     private final int capacity;
     private final RowFunctions rowFunctions;
@@ -37,7 +40,9 @@ final class Kernels {
             boolean isSplit =
                     expr instanceof Expr.Cast
                             || (expr instanceof Expr.Call && expr.children().size() == 2);
-            count += isSplit ? 1 + columnsFor(expr.children()) : 1;
+            boolean makesObjects = !Column.isNumber(expr.type()) && !expr.children().isEmpty();
+            count += makesObjects ? OBJECT_WEIGHT : 1;
+            count += isSplit ? columnsFor(expr.children()) : 0;
         }
         return count;
     }

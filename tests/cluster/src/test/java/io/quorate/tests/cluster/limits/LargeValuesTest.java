@@ -195,6 +195,13 @@ final class LargeValuesTest {
     }
 
     @Test
+    void pushedGroupsWithManyComputedTextsFitTheHeap() throws IOException {
+        run("CREATE TABLE alike AS SELECT 'a' AS k FROM generate_series(1, 1100)");
+        String keys = joined(1_000, i -> "lpad(k, 440, '" + i + "')", ",");
+        expect("SELECT count(*) FROM alike GROUP BY " + keys, "1100");
+    }
+
+    @Test
     void longChainsAreAnswered() throws IOException {
         expect(
                 "SELECT count(*) FROM (" + joined(2_000, i -> "SELECT " + i, " UNION ALL ") + ") s",
