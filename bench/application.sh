@@ -19,10 +19,11 @@
 #   LOCALE=en_US.UTF-8    compares with a second database of the cluster instead of PostgreSQL, statement by statement.
 #                         It has this locale (en-US for the provider ICU), and loading replaces DATABASE_locale
 #
-# The part `work` times queues, migrations, procedures and more, through nodes that do not lead; about seven minutes:
+# The part `work` times queues, migrations, procedures and more, through nodes that do not lead; about twelve minutes:
 #   KINDS                 names of files in bench/application/work, without .sql, by default all
 #   TURN_SECONDS=3        how long Quorate runs a kind in a round; with 0, once
-#   ROUNDS=4              after one that warms up
+#   WARM_UP_ROUNDS=4      unmeasured, after the round of the first minute
+#   ROUNDS=4              give the warm figures
 #   SEED=1                as above
 #
 # The part `large` times the first GROUP BY after updates all over a table, and pg_dump of it:
@@ -96,7 +97,10 @@ measure_statements() {
   statements_client statements
 }
 load_work() { work_client load; }
-measure_work() { work_client measure; }
+measure_work() {
+  if [ -z "$running" ]; then restart_quorate; fi
+  work_client measure
+}
 
 for part in $parts; do
   if [ "$load" = yes ]; then

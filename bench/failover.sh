@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The longest pause and the errors that clients of the surviving nodes see when the leading node is killed, and when it
+# The longest pause, the errors and the rate that clients of the surviving nodes see when the leading node is killed, and when it
 # is drained and stopped. Alternates with PostgreSQL under Patroni. docs/internals/benchmarks.md has the method.
 #
 #   bench/failover.sh                2 rounds

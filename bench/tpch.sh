@@ -12,15 +12,16 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 scale=${SCALE:-0.1}                   # 1 has 6 million lineitems
 rounds=${ROUNDS:-3}
 timeout=${TIMEOUT_SECONDS:-10}        # of a query
-warm_up=${WARM_UP_SECONDS:-60}        # of all queries in turn, for Quorate's JIT
+warm_up=${WARM_UP_SECONDS:-60}        # of all queries in turn, after their first runs
 queries=${QUERIES:-$(seq -w 1 22)}
 tables="region nation part supplier partsupp customer orders lineitem"
 . bench/servers.sh
 
 if [ "${BUILD:-yes}" = yes ]; then mvn -B -ntp -q -Pbench -pl bench/tpch package >&2; fi
-java=${JAVA:-$(ls -d /usr/lib/jvm/*25*/bin/java 2>/dev/null | head -n1 || true)}
+. server/src/dist/libexec/jvm.sh
+jdk=$(find_java java) || fail "a JDK 25 or later is needed; set JAVA_HOME."
 mkdir "$work/rows"
-"${java:-java}" -cp "bench/tpch/target/classes:bench/tpch/target/lib/*" io.quorate.bench.tpch.TpchFiles \
+"${JAVA:-$jdk/bin/java}" -cp "bench/tpch/target/classes:bench/tpch/target/lib/*" io.quorate.bench.tpch.TpchFiles \
   "$work/rows" "$scale"
 
 start_postgres
@@ -38,12 +39,8 @@ for side in Quorate PostgreSQL; do
   echo "$side: loaded in $(((loaded - start) / 1000000)) ms, analysed in $((($(date +%s%N) - loaded) / 1000000)) ms"
 done
 
-end=$((SECONDS + warm_up))
-while ((SECONDS < end)); do
-  for query in $queries; do cat "bench/tpch/queries/$query.sql"; done |
-    psql -qX -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$q_port" -U quorate quorate >/dev/null
-done
+restart_quorate # so that the first runs are those of new processes
 
 echo
 # shellcheck disable=SC2086 # a word for each query
-PYTHONPATH=bench python3 -B bench/tpch/compare.py "$q_port" "$pg_port" "$rounds" "$timeout" $queries
+PYTHONPATH=bench python3 -B bench/tpch/compare.py "$q_port" "$pg_port" "$rounds" "$timeout" "$warm_up" $queries

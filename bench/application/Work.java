@@ -13,9 +13,11 @@ import java.util.concurrent.TimeUnit;
 
 /// The client of the part `work` of application.sh. Its arguments are a step and the folder of the kinds' files.
 ///
-/// In a round, Quorate runs each kind for a turn, and then PostgreSQL repeats the same runs. Round 0 is the warm-up.
+/// In a round, Quorate runs each kind for a turn, and then PostgreSQL repeats the same runs. Round 0 is the first minute,
+/// and the rounds of the warm-up follow it.
 final class Work {
     private final int rounds = Settings.number("ROUNDS", 4, 1);
+    private final int warmUpRounds = Settings.number("WARM_UP_ROUNDS", 4, 0);
     private final int turnSeconds = Settings.number("TURN_SECONDS", 3, 0);
     private final SplittableRandom random = new SplittableRandom(Settings.readSeed());
     private final Executor threads =
@@ -25,7 +27,7 @@ final class Work {
 
     private Work(List<WorkKind> kinds) {
         this.kinds = kinds;
-        report = new WorkReport(kinds);
+        report = new WorkReport(kinds, 1 + warmUpRounds);
     }
 
     public static void main(String[] arguments)
@@ -82,7 +84,7 @@ final class Work {
     /// @param theirs empty without PostgreSQL
     private void measure(Map<WorkKind, WorkRunner> ours, Map<WorkKind, WorkRunner> theirs)
             throws SQLException, InterruptedException {
-        for (int round = 0; round <= rounds; round++) {
+        for (int round = 0; round <= warmUpRounds + rounds; round++) {
             Map<WorkKind, List<Long>> seeds = new LinkedHashMap<>();
             try (var _ = new Pause(Settings.words("PG_PORTS"))) {
                 for (WorkKind kind : kinds) {

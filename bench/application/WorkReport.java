@@ -13,12 +13,14 @@ final class WorkReport {
     private record Series(String system, String kind) {}
 
     private final List<WorkKind> kinds;
+    private final int firstWarmRound;
 
-    /// The mean time of a run in each round, the warm-up first.
+    /// The mean time of a run in each round, from the first minute on.
     private final Map<Series, List<Double>> millis = new HashMap<>();
 
-    WorkReport(List<WorkKind> kinds) {
+    WorkReport(List<WorkKind> kinds, int firstWarmRound) {
         this.kinds = kinds;
+        this.firstWarmRound = firstWarmRound;
     }
 
     void add(String system, WorkKind kind, int runs, long nanos) {
@@ -39,13 +41,13 @@ final class WorkReport {
                 POSTGRES,
                 QUORATE,
                 "Ratio: median (lowest)",
-                "Ratio in the warm-up");
+                "Ratio in the first minute");
         System.out.println("|---".repeat(7) + "|");
         averaged.forEach(kind -> print(kind.name(), kind));
         if (!averaged.isEmpty() && !millis(POSTGRES, averaged.getFirst()).isEmpty()) {
             double[] warm =
                     averaged.stream()
-                            .mapToDouble(kind -> Report.median(ratios(kind).skip(1)))
+                            .mapToDouble(kind -> Report.median(ratios(kind).skip(firstWarmRound)))
                             .sorted()
                             .toArray();
             double[] cold =
@@ -76,8 +78,8 @@ final class WorkReport {
         String warm =
                 "%.2f (%.2f)"
                         .formatted(
-                                Report.median(ratios(kind).skip(1)),
-                                ratios(kind).skip(1).min().orElseThrow());
+                                Report.median(ratios(kind).skip(firstWarmRound)),
+                                ratios(kind).skip(firstWarmRound).min().orElseThrow());
         line(
                 title,
                 repeats,
@@ -93,7 +95,8 @@ final class WorkReport {
     }
 
     private String median(String system, WorkKind kind) {
-        DoubleStream warm = millis(system, kind).stream().skip(1).mapToDouble(Double::doubleValue);
+        DoubleStream warm =
+                millis(system, kind).stream().skip(firstWarmRound).mapToDouble(Double::doubleValue);
         return "%.1f".formatted(Report.median(warm));
     }
 

@@ -16,8 +16,8 @@ import workload
 from clusters import NODES, Cluster, Failure, Patroni, Quorate, wait_until
 
 CLIENTS_PER_NODE = 2
-BEFORE_SECONDS = 3
-AFTER_SECONDS = 5  # longer than the leases of the lost node
+BEFORE_SECONDS = 10
+AFTER_SECONDS = 60  # from the fault on, so the pause is part of it
 
 
 def measure(cluster: Cluster, fault: str, warmup_seconds: int) -> str:
@@ -34,7 +34,7 @@ def measure(cluster: Cluster, fault: str, warmup_seconds: int) -> str:
         began = time.monotonic()
         (cluster.kill if fault == "kill" else cluster.drain)(victim)
         await_commits(survivors)
-        time.sleep(AFTER_SECONDS)
+        time.sleep(max(0, began + AFTER_SECONDS - time.monotonic()))
         await_commits(survivors)
     finally:
         stopped.set()
@@ -43,12 +43,14 @@ def measure(cluster: Cluster, fault: str, warmup_seconds: int) -> str:
     workload.check(cluster, survivors[0].node, clients)
 
     commits = [commit for client in survivors for commit in client.commits]
-    before = max((each.ended - each.began for each in commits if began - BEFORE_SECONDS < each.ended < began), default=float("nan"))
+    before = [each.ended - each.began for each in commits if began - BEFORE_SECONDS < each.ended < began]
+    after = sum(began <= each.ended < began + AFTER_SECONDS for each in commits)
     longest = max((each for each in commits if each.ended >= began), key=lambda each: each.ended - each.began)
     errors = Counter(error for client in survivors for error in client.errors)
     listed = ", ".join(f"{count} × {error}" for error, count in errors.most_common()) or "0"
     return (f"| {fault} | {cluster.name} | {1000 * (longest.ended - longest.began):,.0f} | {longest.began - began:.1f} "
-            f"| {listed} | {1000 * before:,.0f} |")
+            f"| {listed} | {1000 * max(before, default=float('nan')):,.0f} "
+            f"| {len(before) / BEFORE_SECONDS:,.0f} | {after / AFTER_SECONDS:,.0f} |")
 
 
 def await_commits(clients: list[workload.Client]) -> None:
@@ -87,8 +89,9 @@ def main() -> None:
             clusters.append(cleanup.enter_context(closing(system(work))))
             clusters[-1].heal()
             workload.load(clusters[-1])
-        print("| Fault | System | Longest pause, ms | It began after, s | Failed transactions | Longest before the fault, ms |")
-        print("|---|---|---|---|---|---|")
+        print("| Fault | System | Longest pause, ms | It began after, s | Failed transactions | Longest before the fault, ms "
+              "| Orders a second before | In the minute after |")
+        print("|---" * 8 + "|")
         for fault in faults * rounds:
             for cluster in clusters:
                 print(measure(cluster, fault, warmup_seconds if isinstance(cluster, Quorate) else 0), flush=True)

@@ -1,9 +1,9 @@
 """Asks two servers the queries of TPC-H: are the answers the same, how long does each take, and how far are
 the planner's row counts from the real ones?
 
-    compare.py QUORATE_PORT POSTGRESQL_PORT ROUNDS TIMEOUT_SECONDS QUERY...
+    compare.py QUORATE_PORT POSTGRESQL_PORT ROUNDS TIMEOUT_SECONDS WARM_UP_SECONDS QUERY...
 
-Each port is the first of three. The resting side is paused.
+Each port is the first of three. The resting side is paused. Quorate's first run of each query is reported beside the warm ones.
 
 The q-error of a node of a plan is max(estimated / actual, actual / estimated), both at least 1, as in Leis et
 al., "How Good Are Query Optimizers, Really?" (VLDB 2015).
@@ -16,17 +16,19 @@ import re
 import statistics
 import subprocess
 import sys
+import time
 
 from processes import resting
 
 HERE = pathlib.Path(__file__).parent
+NO_TIMEOUT = 0
 
 
 def ask(port, text, timeout):
     """What psql prints, or None if the query took longer than it may; fails if the query does."""
     done = subprocess.run(
         ["psql", "-qXAt", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", port, "-U", "quorate", "quorate"],
-        input=f"set statement_timeout = '{timeout}s';\n{text}", capture_output=True, text=True)
+        input=f"set statement_timeout = '{timeout}s';\n{text}", capture_output=True, text=True, check=False)
     if done.returncode == 0:
         return done.stdout
     if "statement timeout" in done.stderr:
@@ -84,15 +86,27 @@ def judge(node, found):
     return missing
 
 
+def warm_up(port, queries, seconds):
+    """Runs all queries once, and then in turn for that long. Returns the milliseconds of the first runs."""
+    first = {name: run(port, query, NO_TIMEOUT)[1] for name, query in queries.items()}
+    end = time.monotonic() + seconds
+    while time.monotonic() < end:
+        ask(port, "".join(queries.values()), NO_TIMEOUT)
+    return first
+
+
 def main():
-    ports, rounds, timeout, names = sys.argv[1:3], int(sys.argv[3]), int(sys.argv[4]), sys.argv[5:]
+    ports = sys.argv[1:3]
+    rounds, timeout, warm_up_seconds = map(int, sys.argv[3:6])
+    queries = {name: (HERE / "queries" / f"{name}.sql").read_text() for name in sys.argv[6:]}
     sides = dict(zip(("Quorate", "PostgreSQL"), ports))
     every = {side: [] for side in sides}
-    print("| Query | Quorate, ms | PostgreSQL, ms | Times as fast | Largest q-error | PostgreSQL's | Answers |")
-    print("|---|---|---|---|---|---|---|")
-    ratios = []
-    for name in names:
-        query = (HERE / "queries" / f"{name}.sql").read_text()
+    with resting(int(sides["PostgreSQL"]) + n for n in range(3)):
+        first = warm_up(sides["Quorate"], queries, warm_up_seconds)
+    print("| Query | Quorate's first run, ms | Quorate, ms | PostgreSQL, ms | Times as fast | Largest q-error | PostgreSQL's | Answers |")
+    print("|---" * 8 + "|")
+    ratios, first_ratios = [], []
+    for name, query in queries.items():
         times = {side: [] for side in sides}
         answers = {}
         for _ in range(rounds):
@@ -111,16 +125,19 @@ def main():
         ratio = middle["PostgreSQL"] / middle["Quorate"]
         if answers["PostgreSQL"] is not None:  # else the mean would grow with the timeout
             ratios.append(ratio)
+            first_ratios.append(middle["PostgreSQL"] / first[name])
         if None in answers.values():
             verdict = "too late: " + ", ".join(side for side in sides if answers[side] is None)
         else:
             verdict = "equal" if same(*answers.values()) else "DIFFERENT"
-        print(f"| {name} | {middle['Quorate']:,.0f} | {middle['PostgreSQL']:,.0f} | {ratio:.2f} "
+        print(f"| {name} | {first[name]:,.0f} | {middle['Quorate']:,.0f} | {middle['PostgreSQL']:,.0f} | {ratio:.2f} "
               f"| {worst['Quorate']:,.1f} | {worst['PostgreSQL']:,.1f} | {verdict} |", flush=True)
     print()
     if ratios:
         print(f"Times as fast, over the {len(ratios)} queries that PostgreSQL answered: "
               f"geometric mean {statistics.geometric_mean(ratios):.2f}, lowest {min(ratios):.2f}")
+        print(f"The first runs took {sum(first.values()) / 1000:.0f} s: "
+              f"geometric mean {statistics.geometric_mean(first_ratios):.2f}, lowest {min(first_ratios):.2f}")
     for side, found in every.items():
         found.sort(key=lambda each: -each[0])
         sizes = sorted(each[0] for each in found)
