@@ -8,7 +8,6 @@ import io.quorate.common.memory.MemoryPool;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.region.api.RegionRequest;
 import io.quorate.sim.SimRandom;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
@@ -51,16 +50,20 @@ class ProgramTest {
                 rows.put(key(i), "old" + i);
             }
             cluster.put(1, rows);
-            // A read gives up when it has lost five answers in a row.
-            Map<RegionRequest, Integer> lost = new HashMap<>();
+            // A read gives up when it has lost five answers in a row, also across a split.
+            Map<Thread, Integer> lostInARow = new HashMap<>();
             cluster.start(
                     2,
                     env ->
-                            request ->
-                                    env.random().nextInt(20) == 0
-                                                    && lost.merge(request, 1, Integer::sum) < 5
-                                            ? Fate.ANSWER_LOST
-                                            : Fate.ANSWERED,
+                            _ -> {
+                                Thread reader = Thread.currentThread();
+                                if (env.random().nextInt(20) == 0
+                                        && lostInARow.merge(reader, 1, Integer::sum) < 5) {
+                                    return Fate.ANSWER_LOST;
+                                }
+                                lostInARow.remove(reader);
+                                return Fate.ANSWERED;
+                            },
                     TxnFaults.NONE);
             // The scans have room for 0, 1 or 8 full requests.
             long roomBytes = List.of(1L << 20, 4L << 20, 25L << 20).get(Math.floorMod(seed, 3));
