@@ -500,6 +500,9 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         /// A try may have done what it asked, and nobody told.
         private boolean mayHaveRun;
 
+        /// When the last such try ended.
+        private long lostNanos;
+
         private boolean bringsData;
         private boolean commitsAtOnce;
 
@@ -559,7 +562,22 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         }
 
         private SendResult unanswered() {
-            return mayHaveRun ? new SendResult.Unknown(why) : new SendResult.Unavailable(why);
+            return mayHaveRun && !isRefusedRead()
+                    ? new SendResult.Unknown(why)
+                    : new SendResult.Unavailable(why);
+        }
+
+        /// Whether this is a read whose recent tries were all refused. Callers repeat a read with an unknown result, since
+        /// its leader may only be slow. For a region without a leader, that would double the time until the error.
+        private boolean isRefusedRead() {
+            return lastSent != null
+                    && RequestSteps.stepOf(lastSent) == Step.READ
+                    && env.clock().nanos() - lostNanos > Slack.stretch(env, TRY_NANOS);
+        }
+
+        private void noteLostAnswer() {
+            mayHaveRun = true;
+            lostNanos = env.clock().nanos();
         }
 
         private Next tryAgain() {
@@ -601,7 +619,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                     yield elsewhere(route, target, null);
                 }
                 case CallResult.NoAnswer<RegionReply> noAnswer -> {
-                    mayHaveRun = true;
+                    noteLostAnswer();
                     why = target + " did not answer: " + noAnswer.why();
                     yield Cancellation.isWanted()
                             ? new Next.TryLater()
@@ -748,7 +766,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                     yield new Next.TryLater();
                 }
                 case RegionError.Undetermined _ -> {
-                    mayHaveRun = true;
+                    noteLostAnswer();
                     why = target + " lost its leadership under way";
                     yield new Next.TryLater();
                 }

@@ -81,7 +81,7 @@ public interface RegionClient {
         /// did not run.
         record Regroup() implements SendResult {}
 
-        /// Nobody answered in time and the request certainly did not run.
+        /// Nobody answered in time, and the request certainly did not run or only reads.
         record Unavailable(String why) implements SendResult {}
 
         /// It was sent at least once without an answer: it may have run, or may yet run.

@@ -80,10 +80,12 @@ final class LostMajorityTest {
             nodes.kill(1);
             areDestroyed = true;
 
+            // A slow disk lengthens the node's timeouts. DiagnosisSimTest checks their length.
+            String patient = url.replaceFirst("socketTimeout=\\d+", "socketTimeout=300");
             SQLException refused =
                     catchThrowableOfType(
                             SQLException.class,
-                            () -> Sql.longs(url, "SELECT count(*) FROM account"));
+                            () -> Sql.longs(patient, "SELECT count(*) FROM account"));
             assertThat(refused.getSQLState()).isEqualTo("57P03");
             assertThat(refused.getMessage()).contains("quorate recover");
             assertThat(run(1, recover, "--yes")).contains("another process uses");

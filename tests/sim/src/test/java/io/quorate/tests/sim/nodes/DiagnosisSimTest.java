@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// SHOW NODES, the view of links and errors name what is wrong.
 class DiagnosisSimTest extends SqlOnNodes {
@@ -85,7 +87,30 @@ class DiagnosisSimTest extends SqlOnNodes {
         }
         world.machine(SECOND).kill();
         world.machine(FIRST).kill();
+        assertRefusedAfterAboutTenSeconds(node, clients);
+    }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT count(*) FROM t", "SELECT * FROM t", "SELECT * FROM t WHERE id = 7"})
+    void aReadWhoseLeaderIsLostUnderWayIsRefusedAsSoon(String read) {
+        run(3, "ALTER TABLE t SPLIT AT (30), (60)");
+        sql(3, "ALTER TABLE t TRANSFER LEADER TO 2");
+        Cluster.Node node = cluster.node(THIRD);
+        SqlConversation session = world.call(node.env(), () -> engines.converse(node));
+        assertThat(execute(node, session, "BEGIN ISOLATION LEVEL REPEATABLE READ", read))
+                .matches("[\\d\n]+");
+
+        world.network().cut(SECOND, THIRD);
+        world.env().tasks().start("fault", () -> {
+            world.env().tasks().sleepNanos(Duration.ofMillis(100).toNanos());
+            world.machine(SECOND).kill();
+            world.machine(FIRST).kill();
+            world.network().heal();
+        });
+        assertRefusedAfterAboutTenSeconds(node, List.of(() -> session.execute(read)));
+    }
+
+    private void assertRefusedAfterAboutTenSeconds(Cluster.Node node, List<Runnable> clients) {
         List<Long> waitedSeconds = new ArrayList<>();
         for (Runnable client : clients) {
             node.env()
