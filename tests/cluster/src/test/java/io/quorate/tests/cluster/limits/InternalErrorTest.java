@@ -11,6 +11,7 @@ import io.quorate.server.net.LocalHub;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.SharedHeap;
+import io.quorate.tests.cluster.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -18,6 +19,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
@@ -34,6 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class InternalErrorTest {
     private static final String SESSION = "pg-";
+    private static final List<String> PARTS = List.of("run-program", "read-ahead", "stage task");
+    private static final String STAGED_QUERIES =
+            "SELECT value::int FROM quorate_internal.metrics WHERE name = 'quorate_sql_stage_queries_count'";
 
     private final AtomicReference<Bug> armed = new AtomicReference<>();
     private final BlockingQueue<Throwable> halts = new LinkedBlockingQueue<>();
@@ -47,11 +52,11 @@ final class InternalErrorTest {
 
         boolean isHere() {
             Thread current = Thread.currentThread();
-            // The other parts of a scan that has failed may still be running.
-            boolean isOfEarlierScan =
-                    current.getName().startsWith("run-program")
+            // The other parts of a statement that has failed may still be running.
+            boolean isOfEarlierStatement =
+                    PARTS.stream().anyMatch(current.getName()::startsWith)
                             && current.threadId() < lastThreadId;
-            return !isOfEarlierScan
+            return !isOfEarlierStatement
                     && current.getName().startsWith(thread)
                     && StackWalker.getInstance()
                             .walk(frames ->
@@ -134,7 +139,12 @@ final class InternalErrorTest {
     void inStages() throws Exception {
         String sql =
                 "SET LOCAL distributed_queries = on; SELECT count(*) FROM t a JOIN t b ON a.v = b.v";
-        failsAlone("stage task", "StageTask", () -> client.query(sql));
+        failsAlone("stage task", "StageTask", () -> {
+            String result = client.query(sql);
+            // Until the node learns that the query has ended, a late request may still start a task.
+            Await.until("the query has ended", () -> stagedQueries().equals("0"));
+            return result;
+        });
         assertThat(client.query(sql)).isEqualTo("20000");
     }
 
@@ -190,6 +200,14 @@ final class InternalErrorTest {
             }
             assertThat(log.toString(UTF_8)).containsOnlyOnce("ERROR");
             assertThat(halts).isEmpty();
+        }
+    }
+
+    private String stagedQueries() throws SQLException {
+        try {
+            return client.query(STAGED_QUERIES);
+        } catch (IOException failure) {
+            throw new SQLException(failure);
         }
     }
 
