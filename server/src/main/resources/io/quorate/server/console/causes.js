@@ -3,6 +3,7 @@ import {millis, plural} from './parts.js';
 
 const SCANNED_KEYS_MIN = 1000;
 const KEYS_PER_ROW_MIN = 100;
+const SCAN_SHARE_MIN = 0.2;
 const QUICK_FAILURE_MILLIS = 100;
 
 // The parts of a run, which add up to its duration.
@@ -90,8 +91,10 @@ function execution(run, time) {
     || {name: 'Execution', evidence: `Spent ${time} outside planning, locks, reads and the commit.`};
 }
 
+// A statement's slowest run is often its first, which also plans. Later runs reuse the plan but repeat the scan.
 function planning(run, time) {
-  return cpuWait(run) || {name: 'Planning', evidence: `Took ${time} to plan.`};
+  const scansForLong = run.read_ms + run.other_ms >= SCAN_SHARE_MIN * run.duration_ms;
+  return (scansForLong && fullScan(run)) || cpuWait(run) || {name: 'Planning', evidence: `Took ${time} to plan.`};
 }
 
 function timestamps(run, time) {
