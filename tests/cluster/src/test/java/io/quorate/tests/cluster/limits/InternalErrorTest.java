@@ -139,12 +139,16 @@ final class InternalErrorTest {
     void inStages() throws Exception {
         String sql =
                 "SET LOCAL distributed_queries = on; SELECT count(*) FROM t a JOIN t b ON a.v = b.v";
-        failsAlone("stage task", "StageTask", () -> {
-            String result = client.query(sql);
-            // Until the node learns that the query has ended, a late request may still start a task.
-            Await.until("the query has ended", () -> stagedQueries().equals("0"));
-            return result;
-        });
+        failsAlone(
+                "stage task",
+                "StageTask",
+                () -> {
+                    String result = client.query(sql);
+                    // Until the node learns that the query has ended, a late request may still
+                    // start a task.
+                    Await.until("the query has ended", () -> stagedQueries().equals("0"));
+                    return result;
+                });
         assertThat(client.query(sql)).isEqualTo("20000");
     }
 

@@ -91,7 +91,8 @@ class DiagnosisSimTest extends SqlOnNodes {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SELECT count(*) FROM t", "SELECT * FROM t", "SELECT * FROM t WHERE id = 7"})
+    @ValueSource(
+            strings = {"SELECT count(*) FROM t", "SELECT * FROM t", "SELECT * FROM t WHERE id = 7"})
     void aReadWhoseLeaderIsLostUnderWayIsRefusedAsSoon(String read) {
         run(3, "ALTER TABLE t SPLIT AT (30), (60)");
         sql(3, "ALTER TABLE t TRANSFER LEADER TO 2");
@@ -101,12 +102,16 @@ class DiagnosisSimTest extends SqlOnNodes {
                 .matches("[\\d\n]+");
 
         world.network().cut(SECOND, THIRD);
-        world.env().tasks().start("fault", () -> {
-            world.env().tasks().sleepNanos(Duration.ofMillis(100).toNanos());
-            world.machine(SECOND).kill();
-            world.machine(FIRST).kill();
-            world.network().heal();
-        });
+        world.env()
+                .tasks()
+                .start(
+                        "fault",
+                        () -> {
+                            world.env().tasks().sleepNanos(Duration.ofMillis(100).toNanos());
+                            world.machine(SECOND).kill();
+                            world.machine(FIRST).kill();
+                            world.network().heal();
+                        });
         assertRefusedAfterAboutTenSeconds(node, List.of(() -> session.execute(read)));
     }
 
