@@ -10,6 +10,7 @@ public final class RangeEntry {
     private final String name;
     private final List<Column> columns;
     private final BitSet used = new BitSet();
+    private boolean isRowRead;
     private @Nullable Merge merge;
 
     /// The value of a column of USING: the first of the inputs that is not NULL, as this type.
@@ -45,6 +46,16 @@ public final class RangeEntry {
     public RangeEntry(String name, List<Column> columns) {
         this.name = name;
         this.columns = List.copyOf(columns);
+    }
+
+    /// Records a read of the whole row, which depends on no particular column.
+    public void readRow() {
+        isRowRead = true;
+    }
+
+    /// Whether the query reads the whole row or any column other than a system column.
+    public boolean isRead() {
+        return isRowRead || !used.isEmpty();
     }
 
     String name() {

@@ -63,6 +63,10 @@ public final class ChangeBinder {
         TableDescriptor table() {
             return target.table();
         }
+
+        boolean isTargetRead() {
+            return scope.tables().getFirst().isRead();
+        }
     }
 
     public BoundUpdate bind(DataStatement.Update update) {
@@ -97,7 +101,8 @@ public final class ChangeBinder {
                         returning.stream().map(Output::expr).toList(),
                         returning.stream().map(Output::column).toList(),
                         whole ? binding.parameters().finished() : List.of());
-        return ChangePolicies.apply(bound, source.clauses(), source.target(), binding);
+        return ChangePolicies.apply(
+                bound, source.clauses(), source.isTargetRead(), source.target(), binding);
     }
 
     public BoundDelete bind(DataStatement.Delete delete) {
@@ -120,7 +125,8 @@ public final class ChangeBinder {
                         returning.stream().map(Output::expr).toList(),
                         returning.stream().map(Output::column).toList(),
                         whole ? binding.parameters().finished() : List.of());
-        return ChangePolicies.apply(bound, source.clauses(), source.target(), binding);
+        return ChangePolicies.apply(
+                bound, source.clauses(), source.isTargetRead(), source.target(), binding);
     }
 
     private Source source(

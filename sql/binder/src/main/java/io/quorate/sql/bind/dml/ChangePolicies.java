@@ -20,7 +20,6 @@ import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.PolicyDescriptor.Command;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.type.SqlType;
@@ -33,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies row-level security to a bound change. A statement that reads a column of its target is limited by the policies
 /// for SELECT too, in the rows that it finds and in those that it writes.
+///
+/// `readsView` says that the statement reads the view through which it changes the table. The bound
+/// expressions do not show that for a constant column, or for a whole row without columns.
 final class ChangePolicies {
     /// Throws its second argument as a message unless the first is true.
     private static final Callee REQUIRE =
@@ -64,41 +66,38 @@ final class ChangePolicies {
         width = table.columns().size();
     }
 
-    static BoundInsert apply(BoundInsert insert, Target target, Binding binding) {
+    static BoundInsert apply(
+            BoundInsert insert, boolean readsView, Target target, Binding binding) {
         Policies policies = Policies.of(target, binding);
         return policies == null
                 ? insert
-                : new ChangePolicies(policies, target.table()).insert(insert);
+                : new ChangePolicies(policies, target.table()).insert(insert, readsView);
     }
 
     /// @param clauses the expressions of the statement's own FROM and WHERE
     static BoundUpdate apply(
-            BoundUpdate update, List<Expr> clauses, Target target, Binding binding) {
+            BoundUpdate update,
+            List<Expr> clauses,
+            boolean readsView,
+            Target target,
+            Binding binding) {
         Policies policies = Policies.of(target, binding);
         return policies == null
                 ? update
-                : new ChangePolicies(policies, target.table())
-                        .update(update, clauses, readsConstant(target, binding));
+                : new ChangePolicies(policies, target.table()).update(update, clauses, readsView);
     }
 
     /// @param clauses the expressions of the statement's own USING and WHERE
     static BoundDelete apply(
-            BoundDelete delete, List<Expr> clauses, Target target, Binding binding) {
+            BoundDelete delete,
+            List<Expr> clauses,
+            boolean readsView,
+            Target target,
+            Binding binding) {
         Policies policies = Policies.of(target, binding);
         return policies == null
                 ? delete
-                : new ChangePolicies(policies, target.table())
-                        .delete(delete, clauses, readsConstant(target, binding));
-    }
-
-    /// Whether the statement names a constant column of its target view. Such a read leaves no
-    /// reference to the table in the bound expressions.
-    private static boolean readsConstant(Target target, Binding binding) {
-        List<Target.Seen> columns = target.columns();
-        return target.named() instanceof ViewDescriptor view
-                && binding.privileges()
-                        .columnsOf(view.oid())
-                        .anyMatch(number -> Exprs.slots(columns.get(number - 1).value()).isEmpty());
+                : new ChangePolicies(policies, target.table()).delete(delete, clauses, readsView);
     }
 
     static BoundMerge apply(BoundMerge merge, Target target, Binding binding) {
@@ -106,10 +105,12 @@ final class ChangePolicies {
         return policies == null ? merge : new ChangePolicies(policies, target.table()).merge(merge);
     }
 
-    private BoundInsert insert(BoundInsert insert) {
+    private BoundInsert insert(BoundInsert insert, boolean readsView) {
         BoundConflict conflict = insert.conflict();
         boolean reads =
-                (conflict != null && conflict.inferred()) || readFrom(0, insert.returning());
+                readsView
+                        || (conflict != null && conflict.inferred())
+                        || readFrom(0, insert.returning());
         List<BoundCheck> checks = checks(Command.INSERT, reads);
         if (conflict != null && conflict.updates()) {
             checks.addAll(checks(Command.UPDATE, reads));
@@ -135,9 +136,9 @@ final class ChangePolicies {
                 insert.parameterTypes());
     }
 
-    private BoundUpdate update(BoundUpdate update, List<Expr> clauses, boolean readsConstant) {
+    private BoundUpdate update(BoundUpdate update, List<Expr> clauses, boolean readsView) {
         boolean reads =
-                readsConstant
+                readsView
                         || readTarget(clauses)
                         || readTarget(values(update.assignments()))
                         || readTarget(update.returning())
@@ -154,8 +155,8 @@ final class ChangePolicies {
                 update.parameterTypes());
     }
 
-    private BoundDelete delete(BoundDelete delete, List<Expr> clauses, boolean readsConstant) {
-        boolean reads = readsConstant || readTarget(clauses) || readTarget(delete.returning());
+    private BoundDelete delete(BoundDelete delete, List<Expr> clauses, boolean readsView) {
+        boolean reads = readsView || readTarget(clauses) || readTarget(delete.returning());
         return (BoundDelete)
                 delete.mapSource(
                         source -> policies.secure(source, commands(Command.DELETE, reads)));

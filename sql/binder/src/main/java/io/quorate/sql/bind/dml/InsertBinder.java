@@ -107,20 +107,21 @@ public final class InsertBinder {
                                 : query(insert, source, target, scope);
         commonTables.sourceBound();
         BoundConflict conflict = new ConflictBinder(binding, queries, names, scope).bind(insert);
-        List<Output> returning =
-                returning(insert, target, conflict != null && conflict.updates(), scope);
+        boolean mayUpdate = conflict != null && conflict.updates();
+        Scope newRow = returningScope(insert, target, mayUpdate, scope);
+        List<Output> returning = returning(insert, target, mayUpdate, newRow);
         BoundInsert bound =
                 new BoundInsert(
                         commonTables.ofWholeChange(),
                         table,
                         commonTables.aroundSource(rows),
                         conflict,
-                        ReachedTables.from(binding, target, conflict != null && conflict.updates()),
+                        ReachedTables.from(binding, target, mayUpdate),
                         !insert.returning().isEmpty(),
                         returning.stream().map(Output::expr).toList(),
                         returning.stream().map(Output::column).toList(),
                         whole ? binding.parameters().finished() : List.of());
-        return ChangePolicies.apply(bound, target, binding);
+        return ChangePolicies.apply(bound, newRow.tables().getFirst().isRead(), target, binding);
     }
 
     /// The only row of an INSERT … VALUES whose values stand over a row of `scope`.
@@ -336,7 +337,7 @@ public final class InsertBinder {
                 column, _ -> domains.checkedAsWritten(tableExpressions.defaultOf(column), column));
     }
 
-    private List<Output> returning(
+    private Scope returningScope(
             DataStatement.Insert insert, Target target, boolean mayUpdate, Scope base) {
         Name alias = insert.alias();
         FromBinder.Item item =
@@ -346,13 +347,14 @@ public final class InsertBinder {
                                         ? null
                                         : new TableExpression.TableAlias(alias, List.of()),
                                 false);
-        Scope scope =
-                item.withSystemColumn(
-                                SystemColumns.ofInsert(
-                                        target.table(),
-                                        mayUpdate,
-                                        item.tables().getFirst().alias()))
-                        .scope(base);
+        return item.withSystemColumn(
+                        SystemColumns.ofInsert(
+                                target.table(), mayUpdate, item.tables().getFirst().alias()))
+                .scope(base);
+    }
+
+    private List<Output> returning(
+            DataStatement.Insert insert, Target target, boolean mayUpdate, Scope scope) {
         int width = target.table().columns().size();
         return new ReturningBinder(binding, insert, scope.tables().getFirst())
                 .bind(

@@ -6,6 +6,7 @@ import io.quorate.sql.bind.query.RangeTable;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.DataStatement;
@@ -39,13 +40,16 @@ public record TargetNames(Binding binding, QualifiedName name, Target target) {
         });
     }
 
-    /// As [Target#item].
+    /// As [Target#item]. The reads of a view are tracked for [ChangePolicies].
     public FromBinder.Item item(TableExpression.@Nullable TableAlias alias, boolean withKey) {
         FromBinder.Item item = restored(alias, withKey);
         Resolution resolution = binding.resolution();
-        return resolution == null
-                ? item
-                : RangeTable.withOrigins(item, resolution.entryOf(name), true);
+        if (resolution != null) {
+            return RangeTable.withOrigins(item, resolution.entryOf(name), true);
+        }
+        return target.named() instanceof ViewDescriptor
+                ? RangeTable.withOrigins(item, entryOf(item.tables().getFirst()), true)
+                : item;
     }
 
     /// The row that was to be inserted.

@@ -127,6 +127,8 @@ public final class RangeTable {
                 table.hidden().stream()
                         .map(column -> column.withOrigin(new RangeEntry.Origin(entry, -1)))
                         .toList();
-        return table.withNames(table.alias(), table.schema(), columns, row).withHidden(hidden);
+        return table.withNames(table.alias(), table.schema(), columns, row)
+                .withHidden(hidden)
+                .withEntry(entry);
     }
 }

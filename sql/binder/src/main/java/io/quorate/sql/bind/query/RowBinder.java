@@ -186,6 +186,10 @@ final class RowBinder {
 
     Expr wholeRow(Scope.Table table, Expression reference) {
         int position = reference.position();
+        RangeEntry entry = table.entry();
+        if (entry != null) {
+            entry.readRow();
+        }
         if (table.whole() == Scope.WholeRow.VALUE) {
             return expressions.placed(table.columns().getFirst(), position);
         }

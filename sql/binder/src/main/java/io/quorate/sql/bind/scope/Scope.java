@@ -54,6 +54,7 @@ public record Scope(
     /// @param whole what the table's name means as a value
     /// @param rowType a composite type with the columns of `row` as its fields, or `record`
     /// @param marker NULL exactly where an outer join found no row; null unless [MatchMarkers] has added one
+    /// @param entry records the reads of this item; null where nothing tracks them
     public record Table(
             String alias,
             @Nullable String schema,
@@ -64,7 +65,8 @@ public record Scope(
             List<Column> row,
             WholeRow whole,
             SqlType rowType,
-            @Nullable Expr marker) {
+            @Nullable Expr marker,
+            @Nullable RangeEntry entry) {
         public Table(
                 String alias,
                 @Nullable String schema,
@@ -81,27 +83,43 @@ public record Scope(
                     columns,
                     WholeRow.RECORD,
                     SqlType.RECORD,
+                    null,
                     null);
         }
 
         public Table withHidden(List<Column> newHidden) {
             return new Table(
-                    alias, schema, columns, table, keySlot, newHidden, row, whole, rowType, marker);
+                    alias, schema, columns, table, keySlot, newHidden, row, whole, rowType, marker,
+                    entry);
         }
 
         public Table withWhole(WholeRow newWhole) {
             return new Table(
-                    alias, schema, columns, table, keySlot, hidden, row, newWhole, rowType, marker);
+                    alias, schema, columns, table, keySlot, hidden, row, newWhole, rowType, marker,
+                    entry);
         }
 
         public Table withRowType(SqlType type) {
             return new Table(
-                    alias, schema, columns, table, keySlot, hidden, row, whole, type, marker);
+                    alias, schema, columns, table, keySlot, hidden, row, whole, type, marker,
+                    entry);
         }
 
         public Table withMarker(Expr newMarker) {
             return new Table(
-                    alias, schema, columns, table, keySlot, hidden, row, whole, rowType, newMarker);
+                    alias, schema, columns, table, keySlot, hidden, row, whole, rowType, newMarker,
+                    entry);
+        }
+
+        public Table withEntry(RangeEntry newEntry) {
+            return new Table(
+                    alias, schema, columns, table, keySlot, hidden, row, whole, rowType, marker,
+                    newEntry);
+        }
+
+        /// Whether the statement so far reads a column or the whole row. False without an entry.
+        public boolean isRead() {
+            return entry != null && entry.isRead();
         }
 
         /// On the side of an outer join that may stay empty.
@@ -125,7 +143,8 @@ public record Scope(
                     newRow,
                     whole,
                     rowType,
-                    marker);
+                    marker,
+                    entry);
         }
 
         public Table mapped(UnaryOperator<Expr> mapping, int shift) {
@@ -140,7 +159,8 @@ public record Scope(
                     row == columns ? mapped : mapped(row, mapping),
                     whole,
                     rowType,
-                    marker == null ? null : mapping.apply(marker));
+                    marker == null ? null : mapping.apply(marker),
+                    entry);
         }
 
         private static List<Column> mapped(List<Column> columns, UnaryOperator<Expr> mapping) {
