@@ -6,7 +6,6 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.prepared.NamedStatements;
 import io.quorate.sql.session.prepared.StatementKinds;
-import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.transaction.UndoLog;
@@ -65,7 +64,7 @@ public final class DdlAudit implements TransactionListener {
     }
 
     private boolean isOn() {
-        return !session.settings().require(LogSettings.STATEMENT).equals("none");
+        return !session.settings().loggedStatements().equals("none");
     }
 
     /// A statement with CONCURRENTLY commits its own steps, which no later rollback undoes.

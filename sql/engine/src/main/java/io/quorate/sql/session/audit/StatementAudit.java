@@ -14,7 +14,6 @@ import io.quorate.sql.session.portal.QueryPortal;
 import io.quorate.sql.session.prepared.NamedStatements;
 import io.quorate.sql.session.prepared.SelectInto;
 import io.quorate.sql.session.prepared.StatementHandle;
-import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.state.SessionScope;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +83,7 @@ public final class StatementAudit {
     }
 
     private String level() {
-        return hasUser ? session.settings().require(LogSettings.STATEMENT) : "none";
+        return hasUser ? session.settings().loggedStatements() : "none";
     }
 
     private static boolean logsStatements(String level) {

@@ -21,6 +21,7 @@ public final class LogSettings implements MonitorSettings {
     private static final String LOGGED = "log_slow_and_failed";
     private static final String CONNECTIONS = "log_connections";
     public static final String STATEMENT = "log_statement";
+    static final String STATEMENT_DEFAULT = "none";
     private static final ValueRule STATEMENTS = ValueRule.oneOf("none", "ddl", "mod", "all");
     private static final ValueRule LEVELS =
             ValueRule.oneOf(
@@ -36,7 +37,7 @@ public final class LogSettings implements MonitorSettings {
                     define(RECORDED, RECORDED_MILLIS_DEFAULT + "ms", DURATION),
                     define(LOGGED, "sample", ValueRule.oneOf("off", "sample", "all")),
                     define(CONNECTIONS, "off", ValueRule.bool()),
-                    define(STATEMENT, "none", STATEMENTS));
+                    define(STATEMENT, STATEMENT_DEFAULT, STATEMENTS));
 
     /// Those that PostgreSQL lets a superuser change for a session, with its rules.
     static final Map<String, ValueRule> OF_SESSIONS =

@@ -435,6 +435,12 @@ public final class Settings {
         return ClusterSettings.contains(key) ? ofCluster.apply(key) : null;
     }
 
+    /// Returns the value of `log_statement`, which every statement reads, without the lookups of [#get].
+    public String loggedStatements() {
+        StoredSettings.Value stored = ofCluster.apply(LogSettings.STATEMENT);
+        return stored == null ? LogSettings.STATEMENT_DEFAULT : stored.text();
+    }
+
     /// As [#get], but throws UNDEFINED_OBJECT.
     public String require(String name) {
         String value = get(name);
