@@ -189,7 +189,9 @@ public record DeclaredType(
         Derivation derived =
                 inputs.stream()
                         .map(DeclaredType::collation)
-                        .reduce(Derivation.DEFAULT, Derivation::and);
+                        .reduce(
+                                Derivation.DEFAULT,
+                                (all, each) -> Collations.combine(all, each, schema));
         DeclaredType bare = first.withoutCollations();
         boolean areAlike =
                 inputs.stream().map(DeclaredType::withoutCollations).allMatch(bare::equals);

@@ -100,6 +100,25 @@ final class LocaleUpgradeTest {
     }
 
     @Test
+    void aCopyWithAnotherCtypeChecksTheBoundsOfAPartitionWithCollateC() {
+        run(
+                "quorate",
+                """
+                CREATE TABLE t (a text) PARTITION BY LIST (upper(a)); CREATE TABLE p (a text COLLATE "C");
+                ALTER TABLE t ATTACH PARTITION p FOR VALUES IN ('SS'); INSERT INTO t VALUES ('ß')
+                """);
+        try (Session session = engine.open(QuorateSql.SUPERUSER, "quorate", Map.of())) {
+            assertThat(
+                            String.join(
+                                    "\n",
+                                    Statements.answer(
+                                            session,
+                                            "CREATE DATABASE wide TEMPLATE quorate LC_CTYPE 'C.UTF-8'")))
+                    .contains("ERROR 23514");
+        }
+    }
+
+    @Test
     void spanishComparesWordByWord() {
         run("quorate", "CREATE COLLATION es (locale = 'es_ES.UTF-8')");
         assertThat(

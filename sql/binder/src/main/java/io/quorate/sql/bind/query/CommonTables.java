@@ -301,7 +301,9 @@ public final class CommonTables {
             List<OutputColumn> base, List<OutputColumn> step, String name, int position) {
         for (int i = 0; i < base.size(); i++) {
             Derivation own = base.get(i).declared().collation();
-            Derivation overall = own.and(step.get(i).declared().collation());
+            Derivation overall =
+                    Collations.combine(
+                            own, step.get(i).declared().collation(), binding.context().schema());
             new Derivations(binding).requireNoConflict(overall, position);
             if (Collation.conflict(own.result(), overall.result())) {
                 Schema schema = binding.context().schema();

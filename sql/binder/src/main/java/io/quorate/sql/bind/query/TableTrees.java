@@ -46,11 +46,14 @@ public final class TableTrees {
     private final TableDescriptor root;
     private final boolean hasRole;
     private final List<Member> members = new ArrayList<>();
-    private final List<String> keyTexts = new ArrayList<>();
+    private final List<KeyText> keyTexts = new ArrayList<>();
     private final List<CollatedValue> keys = new ArrayList<>();
 
     /// Of the root's row, by name and type.
     private final Map<List<Object>, Integer> slots = new HashMap<>();
+
+    /// A partition key with the columns that it is bound over.
+    private record KeyText(String sql, List<ColumnDescriptor> columns) {}
 
     private TableTrees(TableDescriptor root, Binding binding) {
         this.schema = binding.context().schema();
@@ -157,7 +160,8 @@ public final class TableTrees {
         if (key == null) {
             return member(table, indexes);
         }
-        List<Integer> numbers = key.keys().stream().map(this::numberOf).toList();
+        TableDescriptor row = Hierarchy.asKeyedBy(root, table, schema);
+        List<Integer> numbers = key.keys().stream().map(sql -> numberOf(sql, row)).toList();
         List<TableDescriptor> partitions = schema.childrenOf(table);
         List<Bound> bounds = partitions.stream().map(TableTrees::boundOf).toList();
         PartitionMap map =
@@ -177,10 +181,11 @@ public final class TableTrees {
         return new Branch(table, numbers, map, List.copyOf(nodes.values()));
     }
 
-    private int numberOf(String key) {
+    private int numberOf(String sql, TableDescriptor row) {
+        KeyText key = new KeyText(sql, row.columns());
         if (!keyTexts.contains(key)) {
             keyTexts.add(key);
-            keys.add(expressions.ofPartitionKey(key, root));
+            keys.add(expressions.ofPartitionKey(sql, row));
         }
         return keyTexts.indexOf(key);
     }
@@ -199,8 +204,9 @@ public final class TableTrees {
             Inheritance.Key key =
                     Check.present(
                             parent.inheritance().key(), "the parent of a partition has a key");
+            TableDescriptor row = Hierarchy.asKeyedBy(table, parent, schema);
             List<CollatedValue> keys =
-                    key.keys().stream().map(sql -> expressions.ofPartitionKey(sql, table)).toList();
+                    key.keys().stream().map(sql -> expressions.ofPartitionKey(sql, row)).toList();
             List<Expr> values = CollatedValue.values(keys);
 
             Bound own = boundOf(lineage.get(level - 1));

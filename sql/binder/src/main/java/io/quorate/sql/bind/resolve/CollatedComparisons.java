@@ -14,6 +14,7 @@ import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
@@ -365,10 +366,10 @@ public final class CollatedComparisons {
         IcuLocale locale =
                 new Derivations(binding)
                         .locale(
-                                sides.getFirst()
-                                        .declared()
-                                        .collation()
-                                        .and(sides.getLast().declared().collation()),
+                                Collations.combine(
+                                        sides.getFirst().declared().collation(),
+                                        sides.getLast().declared().collation(),
+                                        binding.context().schema()),
                                 "ILIKE",
                                 position);
         return locale == null || locale.hasSimpleCaseMapping()

@@ -11,6 +11,7 @@ import io.quorate.sql.bind.resolve.ComparedLocales.Side;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.function.resolve.Functions;
@@ -139,9 +140,10 @@ public final class CollationBinder {
         }
         Derivation input =
                 written instanceof Condition.QuantifiedQuery any
-                        ? binding.declaredType(any.left())
-                                .collation()
-                                .and(binding.declaredType(any.query()).collation())
+                        ? Collations.combine(
+                                binding.declaredType(any.left()).collation(),
+                                binding.declaredType(any.query()).collation(),
+                                binding.context().schema())
                         : derivations.input(written);
         Functions functions = binding.functions();
         Schema schema = binding.context().schema();

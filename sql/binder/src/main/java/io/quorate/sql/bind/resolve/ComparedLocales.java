@@ -7,6 +7,7 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
@@ -64,7 +65,7 @@ public record ComparedLocales(Binding binding) {
         Derivation all =
                 sides.stream()
                         .map(side -> side.declared().ofType(side.type(), schema()).collation())
-                        .reduce(Derivation::and)
+                        .reduce((one, other) -> Collations.combine(one, other, schema()))
                         .orElseThrow();
         boolean comparesBytes =
                 isEquality

@@ -79,10 +79,12 @@ public record Derivations(Binding binding) {
         for (Expression part : parts) {
             // A cast binds the elements of its array, but not the array itself.
             all =
-                    all.and(
+                    Collations.combine(
+                            all,
                             part instanceof Compound.ArrayConstructor array
                                     ? of(array.elements())
-                                    : binding.declaredType(part).collation());
+                                    : binding.declaredType(part).collation(),
+                            binding.context().schema());
         }
         return all;
     }

@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.SqlOperator;
@@ -249,10 +250,10 @@ public final class OperatorBinder {
 
     private Callee callee(OperatorDescriptor operator, List<Operand> operands) {
         Derivation collation =
-                operands.getFirst()
-                        .declared()
-                        .collation()
-                        .and(operands.getLast().declared().collation());
+                Collations.combine(
+                        operands.getFirst().declared().collation(),
+                        operands.getLast().declared().collation(),
+                        binding.context().schema());
         return UserFunctions.callee(
                 operator.function(), typesOf(operands), collation.result(), binding, place);
     }

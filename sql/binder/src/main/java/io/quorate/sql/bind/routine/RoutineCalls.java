@@ -27,6 +27,7 @@ import io.quorate.sql.catalog.RoutineDescriptor.Parameter;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.ResolvedRoutine;
 import io.quorate.sql.function.Signature;
@@ -448,12 +449,14 @@ public final class RoutineCalls {
         for (int i = 0; i < call.arguments().size(); i++) {
             long declared = domains.get(i);
             all =
-                    all.and(
+                    Collations.combine(
+                            all,
                             Derivations.ofDomainValue(
                                     Derivation.implicit(
                                             DeclaredDomains.collationOf(declared, schema)),
                                     binding.declaredType(call.arguments().get(i).value())
-                                            .collation()));
+                                            .collation()),
+                            schema);
         }
         return all.result();
     }

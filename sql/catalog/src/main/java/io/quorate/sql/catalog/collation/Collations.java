@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.Derivation;
 import io.quorate.sql.type.collation.IcuLocale;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -216,6 +217,18 @@ public final class Collations {
         }
         CollationDescriptor own = schema.collation(collation.oid());
         return own != null && own.followsCtype();
+    }
+
+    /// As [Derivation#and], in a database. Under `C.UTF-8`, an implicit `"C"` gives way to a locale.
+    /// Names had the default collation there in release 0.5.0, and now pass `"C"` on to the
+    /// parameters and columns that are derived from them.
+    public static Derivation combine(Derivation one, Derivation other, Schema schema) {
+        Derivation both = one.and(other);
+        if (!both.isConflict() || !followsCtype(null, schema)) {
+            return both;
+        }
+        Derivation ofNames = Derivation.implicit(Collation.C);
+        return one.equals(ofNames) ? other : other.equals(ofNames) ? one : both;
     }
 
     /// As [#codePointClasses], for a column.

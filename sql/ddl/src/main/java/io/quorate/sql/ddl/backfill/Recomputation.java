@@ -49,6 +49,9 @@ public final class Recomputation {
     /// The session's database with the rules under which the tables were filled.
     private final Schema former;
 
+    /// What the notices say that objects are rebuilt for.
+    private final String reason;
+
     /// What is affected in one table.
     private record Work(
             TableDescriptor table,
@@ -80,6 +83,17 @@ public final class Recomputation {
                 changes.catalog()
                         .with(old)
                         .schemaWith(live.oid(), changes.temporary().mark().objects());
+        reason = "the values of PostgreSQL " + live.valuesVersion().major();
+    }
+
+    /// For [#recompute] after a change within the session's database.
+    ///
+    /// @param former the schema before that change
+    public Recomputation(Schema former, String reason, DdlSession session) {
+        this.session = session;
+        this.former = former;
+        this.reason = reason;
+        changes = session.changes();
     }
 
     /// Names the columns whose lexemes an application has stored, if the stems differ between the
@@ -120,14 +134,19 @@ public final class Recomputation {
             return;
         }
         List<TableDescriptor> tables = withRows(oids);
-        for (Work work : lockAffected(tables)) {
-            session.actAs(Acls.owner(live, work.table().oid()), () -> carryOut(work));
-        }
+        recompute(oids);
         for (String column : columnsWithStems(tables, from, to)) {
             session.warn(
                     "01000",
                     "column %s may hold the stems of POSTGRES_VALUES %d, which searches can miss until you compute them again"
                             .formatted(column, from.major()));
+        }
+    }
+
+    /// As [#run], also if the database's own rules are unchanged.
+    public void recompute(Collection<Long> oids) {
+        for (Work work : lockAffected(withRows(oids))) {
+            session.actAs(Acls.owner(changes.known(), work.table().oid()), () -> carryOut(work));
         }
     }
 
@@ -240,8 +259,15 @@ public final class Recomputation {
                         .filter(each -> each.validated() && isAffected(each.expressionSql(), table))
                         .toList(),
                 Hierarchy.lineage(table, changes.known()).stream()
-                        .flatMap(each -> each.partitionKeys().stream())
-                        .anyMatch(key -> isAffected(key, table)));
+                        .anyMatch(owner -> hasAffectedKey(owner, table)));
+    }
+
+    private boolean hasAffectedKey(TableDescriptor owner, TableDescriptor partition) {
+        // A column's classes may differ from the owner's before the change, or after it.
+        TableDescriptor row =
+                Hierarchy.asKeyedBy(
+                        Hierarchy.asKeyedBy(partition, owner, former), owner, changes.known());
+        return owner.partitionKeys().stream().anyMatch(key -> isAffected(key, row));
     }
 
     /// Unbound text of an old release promises no result, and queries avoid its indexes.
@@ -328,10 +354,7 @@ public final class Recomputation {
     }
 
     private void announce(String object) {
-        session.notice(
-                "00000",
-                "%s is rebuilt for the values of PostgreSQL %d"
-                        .formatted(object, changes.known().database().valuesVersion().major()));
+        session.notice("00000", object + " is rebuilt for " + reason);
     }
 
     private TableDescriptor current(long oid) {

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning.Bound;
 import io.quorate.sql.catalog.part.UnboundText;
@@ -15,11 +16,18 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.optimize.range.CheckedPartitions;
+import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.build.Trees;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.stored.CollationNames;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Relates partition bounds to CHECK constraints: whether those of a table prove a bound, and which would.
@@ -60,8 +68,9 @@ final class BoundChecks {
         DefinitionBinder binder = session.definitions();
         Inheritance.Key key =
                 Check.present(parent.inheritance().key(), "the parent of a partition has a key");
+        TableDescriptor row = Hierarchy.asKeyedBy(table, parent, session.changes().known());
         List<CollatedValue> bound =
-                key.keys().stream().map(sql -> binder.bindKey(sql, table)).toList();
+                key.keys().stream().map(sql -> binder.bindKey(sql, row)).toList();
         List<Expr> keys = CollatedValue.values(bound);
         List<Expr> checks = new ArrayList<>();
         for (Expr each : keys) {
@@ -88,8 +97,9 @@ final class BoundChecks {
         for (int level = 1; level < lineage.size(); level++) {
             Bound bound = boundOf(lineage.get(level - 1));
             if (!(bound instanceof Bound.Hash)) {
-                conditions.addFirst(
-                        Hierarchy.boundsBelow(lineage.get(level), schema).conditionOf(bound));
+                TableDescriptor above = lineage.get(level);
+                String condition = Hierarchy.boundsBelow(above, schema).conditionOf(bound);
+                conditions.addFirst(withClassesOf(above, condition, partition, session));
             }
         }
         conditions.removeIf("true"::equals);
@@ -107,6 +117,45 @@ final class BoundChecks {
                                 columns.size() == 1 ? columns.iterator().next() : "",
                                 "check"),
                 session.definitions().check(condition, partition));
+    }
+
+    /// Returns a condition on the keys of a table above the partition, with COLLATE where the
+    /// partition's character classes would change its meaning. Returns `true` if that does not help.
+    private static String withClassesOf(
+            TableDescriptor above,
+            String condition,
+            TableDescriptor partition,
+            DdlSession session) {
+        Schema schema = session.changes().known();
+        DefinitionBinder binder = session.definitions();
+        TableDescriptor row = Hierarchy.asKeyedBy(partition, above, schema);
+        Predicate<String> keepsMeaning =
+                sql -> binder.bindCheck(sql, partition).equals(binder.bindCheck(condition, row));
+        if (row.equals(partition) || keepsMeaning.test(condition)) {
+            return condition;
+        }
+        Expression collated =
+                Trees.rewrite(
+                        binder.parseStored(condition),
+                        node -> {
+                            ColumnDescriptor keyed =
+                                    node instanceof Expression.ColumnReference read
+                                            ? row.column(read.last())
+                                            : null;
+                            return keyed == null || keyed.equals(partition.column(keyed.name()))
+                                    ? node
+                                    : withCollation(keyed, schema);
+                        });
+        String sql = binder.check(collated, partition);
+        return keepsMeaning.test(sql) ? sql : "true";
+    }
+
+    private static Expression withCollation(ColumnDescriptor column, Schema schema) {
+        Collation collation = Objects.requireNonNullElse(column.collation(), Collation.DEFAULT);
+        return Parser.parseExpression(
+                Identifiers.quote(column.name())
+                        + " COLLATE "
+                        + CollationNames.quoted(collation, schema, List.of()));
     }
 
     private static Bound boundOf(TableDescriptor partition) {

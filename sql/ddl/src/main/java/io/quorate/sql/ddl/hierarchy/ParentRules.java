@@ -2,8 +2,6 @@ package io.quorate.sql.ddl.hierarchy;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
@@ -16,14 +14,8 @@ import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.type.collation.Collation;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// What PostgreSQL requires of a table and its parent.
 final class ParentRules {
@@ -170,57 +162,16 @@ final class ParentRules {
                             .formatted(child.name(), column.name()));
         }
         if (Collations.differInOrder(own.type(), own.collation(), column.collation(), schema)) {
-            throw otherCollation(child, column);
+            throw new QuorateException(
+                    ErrorCode.COLLATION_MISMATCH,
+                    "child table \"%s\" has different collation for column \"%s\""
+                            .formatted(child.name(), column.name()));
         }
         if (column.isGenerated() && !own.isGenerated()) {
             throw unlike(
                     "column \"%s\" in child table must be a generated column"
                             .formatted(column.name()));
         }
-    }
-
-    /// Refuses a new partition whose columns have other character classes than those above it, if a
-    /// partition key depends on them. A row is routed by the columns of the table that a statement
-    /// names, and so could belong to two partitions.
-    static void requireSameKeys(TableDescriptor partition, Schema schema, DefinitionBinder binder) {
-        List<TableDescriptor> lineage = Hierarchy.lineage(partition, schema);
-        for (TableDescriptor above : lineage.subList(1, lineage.size())) {
-            for (TableDescriptor below : Hierarchy.tree(partition, schema)) {
-                for (ColumnDescriptor own : below.visibleColumns()) {
-                    Collation usual = Hierarchy.columnIn(above, below, own.id()).collation();
-                    if (Collations.differ(own.type(), own.collation(), usual, schema)
-                            && Stream.of(above, below)
-                                    .flatMap(each -> each.partitionKeys().stream())
-                                    .anyMatch(key -> changesKey(key, own, usual, below, binder))) {
-                        throw otherCollation(below, own);
-                    }
-                }
-            }
-        }
-    }
-
-    /// Whether a partition key may have other values if a column of the table has another collation.
-    private static boolean changesKey(
-            String key,
-            ColumnDescriptor column,
-            @Nullable Collation other,
-            TableDescriptor table,
-            DefinitionBinder binder) {
-        if (!StoredExpressions.namesColumn(key, column.name())) {
-            return false;
-        }
-        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-        columns.set(table.positionOf(column.id()), column.withCollation(other));
-        TableDescriptor changed = table.withColumns(columns, table.nextColumnId());
-        Expr value = binder.bindKey(key, table).value();
-        return Exprs.callsRoutine(value) || !value.equals(binder.bindKey(key, changed).value());
-    }
-
-    private static QuorateException otherCollation(TableDescriptor child, ColumnDescriptor column) {
-        return new QuorateException(
-                ErrorCode.COLLATION_MISMATCH,
-                "child table \"%s\" has different collation for column \"%s\""
-                        .formatted(child.name(), column.name()));
     }
 
     private static void requireNotNull(

@@ -159,7 +159,6 @@ public final class Parentage {
                                         table.visibleColumns().stream()
                                                 .map(ColumnDescriptor::id)
                                                 .toList())));
-        ParentRules.requireSameKeys(current(table), changes.known(), session.definitions());
         for (TableDescriptor each : Hierarchy.tree(current(table), changes.known())) {
             if (!BoundChecks.proveInside(each, current(table), session)) {
                 requireRowsInBounds(each);

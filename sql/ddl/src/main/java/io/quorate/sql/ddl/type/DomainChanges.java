@@ -223,6 +223,16 @@ public final class DomainChanges {
         return domain.withChecks(checks);
     }
 
+    /// Validates the domain's checks again, since their meaning may have changed.
+    static void revalidate(DomainType domain, DdlSession session) {
+        for (CheckDescriptor check : domain.checks()) {
+            if (check.validated()) {
+                session.changes().lock(DdlLock.ALTER, usersOf(domain, session.changes().known()));
+                validate(check.expressionSql(), domain, session);
+            }
+        }
+    }
+
     private static void validate(String sql, DomainType domain, DdlSession session) {
         refuse(
                 domain,

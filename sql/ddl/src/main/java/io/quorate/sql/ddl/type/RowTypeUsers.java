@@ -4,17 +4,20 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.reference.Reference;
+import io.quorate.sql.ddl.backfill.Recomputation;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.CompositeBounds;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the columns, attributes and domains whose type is a relation's row type in step with that relation.
@@ -51,10 +55,14 @@ public final class RowTypeUsers {
                 follow(old.asTable(), now.asTable(), session);
             }
         }
+        List<TableDescriptor> reclassed = new ArrayList<>();
         for (Change<Long, TableDescriptor> change :
                 after.objects().tables().changesSince(before.objects().tables())) {
             TableDescriptor old = change.before();
             TableDescriptor now = change.after();
+            if (old != null && now != null && changesClasses(old, now, after)) {
+                reclassed.add(now);
+            }
             if (old == null
                     || (now != null
                             && old.rowType().type().equals(now.rowType().type())
@@ -72,6 +80,26 @@ public final class RowTypeUsers {
                 throw DdlErrors.unsupported("attaching a table whose row type is in use", 0);
             }
             follow(old, now, session);
+        }
+        reclassed.forEach(table -> recomputeUsers(table, before, session));
+    }
+
+    /// Computes again what depends on the character classes of a row type's fields, and validates the
+    /// checks over it. Stored rows need no conversion, since their order stays.
+    private static void recomputeUsers(TableDescriptor table, Schema before, DdlSession session) {
+        Schema schema = session.changes().known();
+        Set<Long> oids = new LinkedHashSet<>();
+        for (TableDescriptor user : usersOf(table, schema)) {
+            if (EmbeddedTypes.in(user).contains(table.oid()) || computesWith(table, user, schema)) {
+                Hierarchy.withPartitions(user, schema).forEach(each -> oids.add(each.oid()));
+            }
+        }
+        new Recomputation(before, "the new collation in " + session.described(table), session)
+                .recompute(oids);
+        for (DomainType domain : schema.referrersOf(table, DomainType.class)) {
+            if (EmbeddedTypes.in(domain).contains(table.oid())) {
+                DomainChanges.revalidate(domain, session);
+            }
         }
     }
 
@@ -94,19 +122,30 @@ public final class RowTypeUsers {
         if (!changesType(old, now) && !changesOrder(old, now, schema)) {
             return;
         }
-        List<TableDescriptor> users = new ArrayList<>(List.of(now));
-        users.addAll(schema.referrersOf(old, TableDescriptor.class));
-        for (TableDescriptor user : users) {
-            if (user.inheritance().keys().stream().anyMatch(key -> usesRowType(key, old, schema))
-                    || user.columns().stream()
-                            .filter(ColumnDescriptor::isGenerated)
-                            .anyMatch(column -> usesRowType(column.defaultSql(), old, schema))) {
+        for (TableDescriptor user : usersOf(now, schema)) {
+            if (computesWith(old, user, schema)) {
                 throw new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         "cannot alter table \"%s\" because an index, generated column or partition key of \"%s\" uses its row type"
                                 .formatted(old.name(), user.name()));
             }
         }
+    }
+
+    /// The table, and the tables that refer to it or its row type.
+    private static List<TableDescriptor> usersOf(TableDescriptor table, Schema schema) {
+        List<TableDescriptor> users = new ArrayList<>(List.of(table));
+        users.addAll(schema.referrersOf(table, TableDescriptor.class));
+        return users;
+    }
+
+    /// Whether an index, generated column or partition key of `user` names the table's row type.
+    private static boolean computesWith(
+            TableDescriptor table, TableDescriptor user, Schema schema) {
+        return user.inheritance().keys().stream().anyMatch(key -> usesRowType(key, table, schema))
+                || user.columns().stream()
+                        .filter(ColumnDescriptor::isGenerated)
+                        .anyMatch(column -> usesRowType(column.defaultSql(), table, schema));
     }
 
     /// Whether a stored expression names a table's row type. A `regclass` constant has the same oid, and does not count.
@@ -123,14 +162,7 @@ public final class RowTypeUsers {
     }
 
     private static boolean changesType(TableDescriptor old, TableDescriptor now) {
-        for (ColumnDescriptor column : now.visibleColumns()) {
-            int position = old.positionOf(column.id());
-            if (position >= 0
-                    && !isStoredAlike(old.columns().get(position).type(), column.type())) {
-                return true;
-            }
-        }
-        return false;
+        return changesColumn(old, now, (was, is) -> !isStoredAlike(was.type(), is.type()));
     }
 
     private static boolean isEmbedded(CatalogObject relation, Schema schema) {
@@ -152,14 +184,31 @@ public final class RowTypeUsers {
 
     /// The constraints and partition bounds over stored rows rely on the collations of their fields.
     private static boolean changesOrder(TableDescriptor old, TableDescriptor now, Schema schema) {
+        return changesColumn(
+                old,
+                now,
+                (was, is) ->
+                        Collations.differInOrder(
+                                is.type(), was.collation(), is.collation(), schema));
+    }
+
+    private static boolean changesClasses(TableDescriptor old, TableDescriptor now, Schema schema) {
+        return !changesOrder(old, now, schema)
+                && changesColumn(
+                        old,
+                        now,
+                        (was, is) ->
+                                Collations.differ(
+                                        is.type(), was.collation(), is.collation(), schema));
+    }
+
+    private static boolean changesColumn(
+            TableDescriptor old,
+            TableDescriptor now,
+            BiPredicate<ColumnDescriptor, ColumnDescriptor> differ) {
         for (ColumnDescriptor column : now.visibleColumns()) {
             int position = old.positionOf(column.id());
-            if (position >= 0
-                    && Collations.differ(
-                            column.type(),
-                            old.columns().get(position).collation(),
-                            column.collation(),
-                            schema)) {
+            if (position >= 0 && differ.test(old.columns().get(position), column)) {
                 return true;
             }
         }
