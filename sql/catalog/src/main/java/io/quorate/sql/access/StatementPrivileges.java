@@ -30,6 +30,7 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.parse.ast.kind.Persistence;
@@ -71,12 +72,13 @@ public final class StatementPrivileges {
             case RoleStatement role -> check(role);
             case TableStatement table -> {
                 check(table);
-                Trees.walk(table, this::checkClause);
+                // A NOT ENFORCED constraint is checked apart, since a refusal only leaves it out.
+                checkClauses(Statements.withoutNotEnforced(table));
             }
             case ObjectStatement.CreateSchema create -> createSchema(create);
             case ObjectStatement object -> {
                 check(object);
-                Trees.walk(object, this::checkClause);
+                checkClauses(object);
             }
             default -> throw superuserOnly("run this statement");
         }
@@ -389,7 +391,13 @@ public final class StatementPrivileges {
         }
     }
 
-    /// The other objects that a definition refers to.
+    /// Checks the rights on the other objects that a definition refers to.
+    public void checkClauses(Node definition) {
+        if (!principal.isSuperuser()) {
+            Trees.walk(definition, this::checkClause);
+        }
+    }
+
     private void checkClause(Node node) {
         switch (node) {
             case TableExpression.TableReference table -> named.relation(table.name());
@@ -405,8 +413,7 @@ public final class StatementPrivileges {
                     principal.require(Right.SELECT, Securable.of(source));
                 }
             }
-            // A NOT ENFORCED key is checked apart, since a refusal only leaves it out.
-            case Constraint.ForeignKey key when !key.notEnforced() -> references(key);
+            case Constraint.ForeignKey key -> references(key);
             case TableStatement.PartitionOf partition ->
                     requireOwner(ObjectKind.TABLE, partition.parent());
             case TableStatement.CreateTable create ->
@@ -429,9 +436,9 @@ public final class StatementPrivileges {
     }
 
     /// Checks that the role may refer to the columns that a foreign key names.
-    public void references(Constraint.ForeignKey key) {
+    private void references(Constraint.ForeignKey key) {
         Relation referenced = named.relation(key.table());
-        if (referenced == null || principal.isSuperuser()) {
+        if (referenced == null) {
             return;
         }
         Securable object = Securable.of(referenced);
@@ -517,6 +524,7 @@ public final class StatementPrivileges {
                     Stream.concat(
                                     Hierarchy.ownReferencesTo(each, schema).stream(),
                                     Hierarchy.referencesAbove(each, schema).stream())
+                            .filter(reference -> reference.key().isEnforced())
                             .forEach(reference -> open.add(reference.table()));
                 }
             }

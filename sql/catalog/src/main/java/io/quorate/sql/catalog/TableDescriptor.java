@@ -128,6 +128,14 @@ public record TableDescriptor(
                         .anyMatch(each -> each.oid() == constraint && !each.isEnforced());
     }
 
+    /// Whether it has a NOT ENFORCED check or foreign key of this name.
+    public boolean hasNotEnforced(String constraint) {
+        return checks.stream()
+                        .anyMatch(each -> each.name().equals(constraint) && !each.isEnforced())
+                || foreignKeys.stream()
+                        .anyMatch(each -> each.name().equals(constraint) && !each.isEnforced());
+    }
+
     public boolean writesBlocked() {
         return blockedIn != 0;
     }

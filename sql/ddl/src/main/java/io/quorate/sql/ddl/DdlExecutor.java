@@ -49,6 +49,7 @@ import io.quorate.sql.ddl.table.HashSharding;
 import io.quorate.sql.ddl.table.IdBlock;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.LikeClause;
+import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionKeys;
 import io.quorate.sql.ddl.table.RewritingActions;
@@ -193,7 +194,9 @@ public final class DdlExecutor {
                         .checks(builder.buildChecks(table))
                         .foreignKeys(builder.buildReferences(table, changes.known()))
                         .build();
-        changes.put(builder.withNoInherit(bound));
+        changes.put(
+                new NotEnforcedConflicts(session)
+                        .withoutRepeatedNames(builder.withNoInherit(bound)));
         if (!parents.isEmpty()) {
             parentage.adopt(
                     TableChanges.current(changes, bound),

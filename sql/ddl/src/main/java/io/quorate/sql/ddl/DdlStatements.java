@@ -39,6 +39,7 @@ import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.tso.api.ClusterMeta;
@@ -109,7 +110,7 @@ public final class DdlStatements {
     /// Checks the statement against the schema that it changes, and so again if it restarts.
     private String authorized(Statement statement, DdlStatementSession session) {
         Schema before = session.changes().known();
-        CrossDatabaseNames.refuseIn(statement, before);
+        CrossDatabaseNames.refuseIn(Statements.withoutNotEnforced(statement), before);
         session.authorize(statement);
         ColumnCollations.extendedIn(statement, session)
                 .forEach(each -> ColumnCollations.announce(each.locale(), session));

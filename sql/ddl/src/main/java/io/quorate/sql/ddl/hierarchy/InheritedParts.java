@@ -18,6 +18,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.ForeignKeys;
 import io.quorate.sql.ddl.table.IndexChanges;
+import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.ddl.table.PartitionKeys;
 import io.quorate.sql.ddl.table.TableChanges;
 import java.util.List;
@@ -86,7 +87,7 @@ final class InheritedParts {
     /// @param tellsMerge whether a check that the child has already is worth a notice
     void giveCheck(CheckDescriptor check, TableDescriptor found, boolean tellsMerge) {
         if (check.isEnforced()) {
-            ConstraintChanges.freeName(check.name(), current(found), session);
+            new NotEnforcedConflicts(session).freeName(check.name(), found);
         }
         TableDescriptor child = current(found);
         CheckDescriptor own = checkNamed(check.name(), child);
@@ -96,7 +97,11 @@ final class InheritedParts {
                         : !session.definitions()
                                 .areSame(own.expressionSql(), check.expressionSql(), child);
         // A NOT ENFORCED check gives way to the child's constraint, which stays the child's own.
-        if (!check.isEnforced() && (clashes || (own != null && own.isEnforced()))) {
+        boolean isUnlike =
+                own != null
+                        && (own.isEnforced()
+                                || child.inheritance().noInherit().contains(own.oid()));
+        if (!check.isEnforced() && (clashes || isUnlike)) {
             return;
         }
         if (clashes) {
@@ -287,7 +292,10 @@ final class InheritedParts {
 
     private void giveForeignKey(
             ForeignKeyDescriptor key, TableDescriptor parent, TableDescriptor found) {
-        TableDescriptor partition = current(found);
+        TableDescriptor partition =
+                key.isEnforced()
+                        ? new NotEnforcedConflicts(session).freeName(key.name(), found)
+                        : current(found);
         ForeignKeyDescriptor like =
                 key.withColumns(id -> Hierarchy.columnIn(partition, parent, id).id());
         for (ForeignKeyDescriptor own : partition.foreignKeys()) {

@@ -136,20 +136,25 @@ final class ParentRules {
                 continue;
             }
             CheckDescriptor own = InheritedParts.checkNamed(check.name(), child);
-            if (own != null && !binder.areSame(own.expressionSql(), check.expressionSql(), child)) {
+            // Earlier releases took the same condition under any name.
+            if ((own == null || !own.isEnforced())
+                    && child.checks().stream()
+                            .anyMatch(each ->
+                                    each.isEnforced()
+                                            && each.expressionSql()
+                                                    .equals(check.expressionSql()))) {
+                continue;
+            }
+            if (own == null) {
+                throw unlike("child table is missing constraint \"%s\"".formatted(check.name()));
+            }
+            if (!binder.areSame(own.expressionSql(), check.expressionSql(), child)) {
                 throw unlike(
                         "child table \"%s\" has different definition for check constraint \"%s\""
                                 .formatted(child.name(), check.name()));
             }
-            if (own != null && !own.isEnforced()) {
+            if (!own.isEnforced()) {
                 InheritedParts.requireMergeable(check, own, child);
-            }
-            // Earlier releases took the same condition under any name.
-            if (own == null
-                    && child.checks().stream()
-                            .noneMatch(
-                                    each -> each.expressionSql().equals(check.expressionSql()))) {
-                throw unlike("child table is missing constraint \"%s\"".formatted(check.name()));
             }
         }
     }

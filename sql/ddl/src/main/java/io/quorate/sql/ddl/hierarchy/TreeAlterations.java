@@ -21,6 +21,7 @@ import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.ConstraintFallbacks;
 import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.IndexChanges;
+import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -67,9 +68,7 @@ public final class TreeAlterations {
 
     public void apply(List<AlterAction> actions, TableDescriptor found) {
         TableDescriptor table =
-                actions.getFirst() instanceof AlterAction.AddConstraint added
-                        ? withNameFreed(added.constraint(), found)
-                        : found;
+                new NotEnforcedConflicts(session).freeNames(actions.getFirst(), found);
         ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
         List<AlterAction> step =
                 actions.stream().map(each -> fallbacks.besideExisting(each, table)).toList();
@@ -441,28 +440,18 @@ public final class TreeAlterations {
         alterAll(List.of(drop), takeOver(table));
     }
 
-    /// Drops the table's NOT ENFORCED constraint if a new one takes its name, and returns the
-    /// table. In release 0.5.0 the name was still free.
-    private TableDescriptor withNameFreed(Constraint added, TableDescriptor table) {
-        Name name = added.name();
-        if (name == null
-                || !table.hasNotEnforced(ConstraintChanges.oidOf(name.text(), table))
-                || isInherited(name.text(), table)) {
-            return table;
-        }
-        session.notice("00000", "replacing NOT ENFORCED constraint \"" + name.text() + "\"");
-        applyToTree(
-                List.of(new AlterAction.DropConstraint(false, name, false, added.position())),
-                table);
-        return current(table);
-    }
-
     private void addConstraint(AlterAction.AddConstraint add, TableDescriptor found) {
         Constraint constraint = add.constraint();
         if (constraint instanceof Constraint.ForeignKey key && only && found.isPartitioned()) {
-            throw ParentRules.wrongType(
-                    "cannot use ONLY for foreign key on partitioned table \"%s\" referencing relation \"%s\""
-                            .formatted(found.name(), key.table().last()));
+            QuorateException refusal =
+                    ParentRules.wrongType(
+                            "cannot use ONLY for foreign key on partitioned table \"%s\" referencing relation \"%s\""
+                                    .formatted(found.name(), key.table().last()));
+            if (!key.notEnforced()) {
+                throw refusal;
+            }
+            new ConstraintFallbacks(session).noteLeftOut(key.name(), refusal);
+            return;
         }
         boolean isInherited =
                 constraint instanceof Constraint.Check check
@@ -529,15 +518,21 @@ public final class TreeAlterations {
     private void dropConstraint(AlterAction.DropConstraint drop, TableDescriptor table) {
         String name = drop.name().text();
         long oid = ConstraintChanges.oidOf(name, table);
+        boolean isEnforced = !table.hasNotEnforced(oid);
         if (oid != 0 && isInherited(name, table)) {
-            throw droppedInherited(name, table);
+            if (isEnforced || !drop.ifExists()) {
+                throw droppedInherited(name, table);
+            }
+            session.notice(
+                    "00000", "NOT ENFORCED constraint \"" + name + "\" is inherited, skipping");
+            return;
         }
         boolean isCheck = isHandedDownCheck(name, table);
         if (oid == 0 || !(isCheck || table.isPartitioned())) {
             alter(List.of(drop), table);
             return;
         }
-        if (isCheck && table.isPartitioned() && leavesChildrenOut(table)) {
+        if (isCheck && isEnforced && table.isPartitioned() && leavesChildrenOut(table)) {
             throw invalid(REMOVED).withHint(HINT);
         }
         List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
@@ -561,7 +556,7 @@ public final class TreeAlterations {
             if (only) {
                 parts.link(child, check.oid(), 0);
             } else if (child.inheritance().originOf(check.oid()) != 0
-                    && Hierarchy.parentsWithCheck(check.name(), child, changes.known()) == 0) {
+                    && !inheritsCheck(check.name(), check.isEnforced(), child)) {
                 dropCheck(drop, child);
             }
         }
@@ -581,17 +576,16 @@ public final class TreeAlterations {
         }
         List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
         changes.lock(DdlLock.ALTER, tree);
-        // A child's NOT NULL may have a name of its own.
+        boolean isEnforced = !table.hasNotEnforced(name);
+        // A child's NOT NULL may have a name of its own, and a child may lack a NOT ENFORCED check.
         alterAll(
                 List.of(rename),
                 tree.stream()
                         .filter(each -> notNull == null || each.notNullNamed(name) != null)
+                        .filter(each -> isEnforced || each.hasNotEnforced(name))
                         .toList());
         if ((notNull != null && inheritsNotNull(table.columnOf(notNull).name(), table))
-                || tree.stream()
-                        .anyMatch(each ->
-                                Hierarchy.parentsWithCheck(name, current(each), changes.known())
-                                        > 0)) {
+                || tree.stream().anyMatch(each -> inheritsCheck(name, isEnforced, current(each)))) {
             throw invalid("cannot rename inherited constraint \"" + name + "\"");
         }
     }
@@ -672,14 +666,19 @@ public final class TreeAlterations {
 
     /// Whether a parent requires the constraint of the table. A child may lack a NOT ENFORCED check.
     private boolean isInherited(String constraint, TableDescriptor table) {
-        List<CheckDescriptor> above =
-                Hierarchy.parents(table, changes.known()).stream()
-                        .flatMap(parent -> Hierarchy.inheritableChecks(parent).stream())
-                        .filter(check -> check.name().equals(constraint))
-                        .toList();
-        return above.isEmpty()
-                ? table.inheritance().originOf(ConstraintChanges.oidOf(constraint, table)) != 0
-                : above.stream().anyMatch(CheckDescriptor::isEnforced);
+        return inheritsCheck(constraint, false, table)
+                ? inheritsCheck(constraint, true, table)
+                : table.inheritance().originOf(ConstraintChanges.oidOf(constraint, table)) != 0;
+    }
+
+    /// Whether a parent hands down a check of this name.
+    ///
+    /// @param mustBeEnforced whether to ignore the parents' NOT ENFORCED checks
+    private boolean inheritsCheck(String name, boolean mustBeEnforced, TableDescriptor table) {
+        return Hierarchy.parents(table, changes.known()).stream()
+                .flatMap(parent -> Hierarchy.inheritableChecks(parent).stream())
+                .anyMatch(check ->
+                        check.name().equals(name) && (check.isEnforced() || !mustBeEnforced));
     }
 
     private static boolean isHandedDownCheck(String name, TableDescriptor table) {

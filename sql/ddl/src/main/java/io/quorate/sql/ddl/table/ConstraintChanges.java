@@ -47,8 +47,11 @@ public final class ConstraintChanges {
             TableDescriptor table,
             DdlSession session) {
         if (add.constraint() instanceof Constraint.Key key && key.usingIndex() != null) {
-            indexes.adopt(
-                    key, IndexAdoption.find(key, key.usingIndex(), table, session), table, session);
+            IndexDescriptor index = IndexAdoption.find(key, key.usingIndex(), table, session);
+            if (key.deferral() != Constraint.Deferral.NOT_DEFERRABLE) {
+                new NotEnforcedConflicts(session).dropKeysUsing(index, table);
+            }
+            indexes.adopt(key, index, table, session);
             return;
         }
         if (add.constraint() instanceof Constraint.Key key && key.primary()) {
@@ -228,23 +231,10 @@ public final class ConstraintChanges {
             session.notice("00000", message + ", skipping");
             return;
         }
-        drop(name, found, drop.cascade(), session);
-    }
-
-    private static void drop(
-            String name, TableDescriptor table, boolean cascade, DdlSession session) {
         Cascade.drop(
-                new CommentTarget(CommentTarget.CONSTRAINT, oidOf(name, table), 0),
-                cascade,
+                new CommentTarget(CommentTarget.CONSTRAINT, oidOf(name, found), 0),
+                drop.cascade(),
                 session);
-    }
-
-    /// Drops the table's constraint of this name with a notice, if that is NOT ENFORCED.
-    public static void freeName(String name, TableDescriptor table, DdlSession session) {
-        if (table.hasNotEnforced(oidOf(name, table))) {
-            session.notice("00000", "replacing NOT ENFORCED constraint \"" + name + "\"");
-            drop(name, table, false, session);
-        }
     }
 
     /// ALTER CONSTRAINT, which only foreign keys have.
@@ -321,7 +311,11 @@ public final class ConstraintChanges {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_TABLE, "relation \"" + to + "\" already exists");
         }
-        refuseTaken(found, to);
+        refuseTaken(
+                found.hasNotEnforced(from)
+                        ? found
+                        : new NotEnforcedConflicts(session).freeName(to, found),
+                to);
         changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(changes, found);
         NotNullDescriptor notNull = table.notNullNamed(from);

@@ -3,9 +3,12 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.StatementPrivileges;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
+import io.quorate.sql.ddl.database.CrossDatabaseNames;
+import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Condition;
@@ -47,11 +50,8 @@ public record ConstraintFallbacks(DdlSession session) {
                 noteName(written);
                 yield written;
             }
-            case Constraint.Check check when check.notEnforced() && !storesStates() ->
-                    leftOut(check);
-            case Constraint.ForeignKey key when key.notEnforced() && !storesStates() ->
-                    leftOut(key);
-            case Constraint.ForeignKey key when key.notEnforced() -> permitted(key);
+            case Constraint written when written.notEnforced() ->
+                    storesStates() ? permitted(written) : leftOut(written);
             default -> node;
         };
     }
@@ -64,28 +64,37 @@ public record ConstraintFallbacks(DdlSession session) {
         try {
             definition.run();
         } catch (QuorateException error) {
-            if (!notEnforced || !INVALID.matcher(error.sqlState()).matches()) {
+            if (!notEnforced || !blamesDefinition(error)) {
                 throw error;
             }
-            session.notice("01000", subject(name) + " is not kept: " + error.message());
+            noteLeftOut(name, error);
         }
     }
 
-    /// Leaves a NOT ENFORCED key out unless the role may refer to its target.
-    private Constraint permitted(Constraint.ForeignKey key) {
+    /// Notifies the client that a NOT ENFORCED constraint is left out.
+    public void noteLeftOut(@Nullable Name name, QuorateException reason) {
+        session.notice("01000", subject(name) + " is not kept: " + reason.message());
+    }
+
+    /// Leaves a NOT ENFORCED constraint out unless the role may use all that it names.
+    private Constraint permitted(Constraint written) {
         try {
-            new StatementPrivileges(
-                            session.changes().known(), session.searchPath(), session.principal())
-                    .references(key);
-            return key;
+            Schema schema = session.changes().known();
+            CrossDatabaseNames.refuseIn(written, schema);
+            if (written instanceof Constraint.ForeignKey key) {
+                var _ = ObjectNames.schemaOf(key.table());
+            }
+            new StatementPrivileges(schema, session.searchPath(), session.principal())
+                    .checkClauses(written);
+            return written;
         } catch (QuorateException error) {
-            if (!INVALID.matcher(error.sqlState()).matches()) {
+            if (!blamesDefinition(error)) {
                 throw error;
             }
             return new Constraint.WithoutEffect(
-                    key.name(),
-                    "%s (%s)".formatted(subject(key.name()), error.message()),
-                    key.position());
+                    written.name(),
+                    "%s (%s)".formatted(subject(written.name()), error.message()),
+                    written.position());
         }
     }
 
@@ -102,6 +111,10 @@ public record ConstraintFallbacks(DdlSession session) {
             }
         }
         return action;
+    }
+
+    static boolean blamesDefinition(QuorateException error) {
+        return INVALID.matcher(error.sqlState()).matches();
     }
 
     private boolean storesStates() {

@@ -98,6 +98,11 @@ public final class DeclaredNotNulls {
         if (declared.isEmpty() || !changes.known().has(Difference.NAMED_NOT_NULL)) {
             return;
         }
+        for (Declared each : declared) {
+            if (each.name() != null) {
+                new NotEnforcedConflicts(session).freeName(each.name(), found);
+            }
+        }
         TableDescriptor table = TableChanges.current(changes, found);
         Set<String> columns = new HashSet<>();
         Map<String, String> names = new HashMap<>();

@@ -51,7 +51,7 @@ public final class ExclusionChanges {
         }
         requireMethod(written);
         changes.lock(DdlLock.ALTER, found);
-        TableDescriptor table = TableChanges.current(changes, found);
+        TableDescriptor table = new NotEnforcedConflicts(session).freeName(written, found);
         List<IndexElement> elements = new ArrayList<>();
         List<Integer> equal = new ArrayList<>();
         List<Integer> overlapping = new ArrayList<>();

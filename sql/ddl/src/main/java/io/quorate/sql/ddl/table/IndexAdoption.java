@@ -60,7 +60,9 @@ final class IndexAdoption {
         }
         if (key.deferral() != Constraint.Deferral.NOT_DEFERRABLE
                 && schema.referencesTo(table).stream()
-                        .anyMatch(each -> each.key().referencedIndex() == index.oid())) {
+                        .anyMatch(each ->
+                                each.key().isEnforced()
+                                        && each.key().referencedIndex() == index.oid())) {
             throw DdlErrors.unsupported(
                     "a deferrable constraint on an index that a foreign key uses", key.position());
         }

@@ -36,6 +36,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -465,13 +466,6 @@ public final class TableBuilder {
 
     /// The table with the marks of the checks that [#buildChecks] has made.
     public TableDescriptor withNoInherit(TableDescriptor table) {
-        if (!noInherit.isEmpty() && table.hasPartitionKey()) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_TABLE_DEFINITION,
-                    "cannot add NO INHERIT constraint to partitioned table \""
-                            + table.name()
-                            + "\"");
-        }
         Inheritance marked = table.inheritance();
         for (long check : noInherit) {
             marked = marked.withNoInherit(check);
@@ -557,6 +551,8 @@ public final class TableBuilder {
     public List<CheckDescriptor> buildChecks(TableDescriptor table) {
         ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
         List<CheckDescriptor> built = new ArrayList<>();
+        // Enforced constraints take their default names first, as in release 0.5.0.
+        checks.sort(Comparator.comparing(check -> !check.isEnforced()));
         for (PendingCheck check : checks) {
             fallbacks.define(
                     check.name(), !check.isEnforced(), () -> built.add(buildCheck(check, table)));
@@ -574,6 +570,13 @@ public final class TableBuilder {
                         session.definitions().check(check.condition(), table),
                         check.isEnforced() ? Validity.VALID : Validity.NOT_ENFORCED);
         if (check.noInherit()) {
+            if (table.hasPartitionKey()) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_TABLE_DEFINITION,
+                        "cannot add NO INHERIT constraint to partitioned table \""
+                                + table.name()
+                                + "\"");
+            }
             noInherit.add(built.oid());
         }
         return built;
@@ -583,6 +586,7 @@ public final class TableBuilder {
     public List<ForeignKeyDescriptor> buildReferences(TableDescriptor itself, Schema schema) {
         ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
         List<ForeignKeyDescriptor> built = new ArrayList<>();
+        references.sort(Comparator.comparing(reference -> reference.written().notEnforced()));
         for (PendingReference reference : references) {
             fallbacks.define(
                     reference.written().name(),
@@ -605,11 +609,16 @@ public final class TableBuilder {
                 newIds.getAsLong(),
                 name != null
                         ? name.text()
-                        : names.chooseConstraint(
-                                schemaName,
-                                tableName,
+                        : defaultName(
                                 String.join("_", reference.columns()),
-                                "fkey"));
+                                "fkey",
+                                !written.notEnforced()));
+    }
+
+    private String defaultName(String columnNames, String label, boolean isEnforced) {
+        return isEnforced
+                ? names.chooseEnforced(schemaName, tableName, columnNames, label)
+                : names.chooseConstraint(schemaName, tableName, columnNames, label);
     }
 
     /// A check is named after its column if it has just one, wherever it stands.
@@ -619,7 +628,7 @@ public final class TableBuilder {
         String name;
         do {
             // The table may have gained checks since this builder was made.
-            name = names.chooseConstraint(schemaName, tableName, column, "check");
+            name = defaultName(column, "check", check.isEnforced());
         } while (table.hasConstraint(name));
         return name;
     }

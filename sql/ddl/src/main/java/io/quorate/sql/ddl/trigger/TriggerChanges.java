@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.Deferral;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -28,6 +29,7 @@ import io.quorate.sql.parse.ast.ObjectStatement.CreateTrigger;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
@@ -69,7 +71,7 @@ public final class TriggerChanges {
         if (old != null) {
             TriggerRules.requireReplaceable(old, table, create.orReplace(), false);
         }
-        if (constraint != null && table.hasConstraint(name)) {
+        if (constraint != null && table.hasConstraint(name) && !table.hasNotEnforced(name)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_OBJECT,
                     "constraint \"%s\" for relation \"%s\" already exists"
@@ -284,15 +286,18 @@ public final class TriggerChanges {
         }
     }
 
-    /// Switches the present foreign keys from and to a table, which are system triggers in PostgreSQL.
+    /// Switches the enforced foreign keys from and to a table, which are system triggers in PostgreSQL.
     private void setForeignKeys(TableDescriptor table, boolean disables) {
         Schema schema = changes.known();
         SortedSet<Long> disabled = new TreeSet<>();
         if (disables) {
-            table.foreignKeys().forEach(key -> disabled.add(key.oid()));
+            List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
             for (TableDescriptor above : Hierarchy.lineage(table, schema)) {
-                schema.referencesTo(above).forEach(each -> disabled.add(each.key().oid()));
+                schema.referencesTo(above).forEach(each -> keys.add(each.key()));
             }
+            keys.stream()
+                    .filter(ForeignKeyDescriptor::isEnforced)
+                    .forEach(key -> disabled.add(key.oid()));
         }
         if (disabled.isEmpty() && table.disabledForeignKeys().isEmpty()) {
             return;

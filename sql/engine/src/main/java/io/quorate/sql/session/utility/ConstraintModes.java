@@ -93,7 +93,9 @@ final class ConstraintModes {
         }
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
             if (key.name().equals(name)) {
-                requireDeferrable(key.deferral(), name);
+                if (key.isEnforced()) {
+                    requireDeferrable(key.deferral(), name);
+                }
                 found.add(key.oid());
             }
         }

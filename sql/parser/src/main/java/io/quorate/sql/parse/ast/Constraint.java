@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Constraint extends Node {
     @Nullable Name name();
 
+    /// Whether it is a check or foreign key that is NOT ENFORCED.
+    default boolean notEnforced() {
+        return false;
+    }
+
     record NotNull(@Nullable Name name, int position) implements Constraint {}
 
     /// The forms of NOT NULL that PostgreSQL 18 adds: as a table constraint, NO INHERIT and NOT VALID.
