@@ -362,8 +362,8 @@ public final class Parentage {
             if (table.checks().stream()
                     .noneMatch(check ->
                             check.oid() == link.oid()
-                                    && Hierarchy.parentsWithCheck(check.name(), released, schema)
-                                            > 0)) {
+                                    && Hierarchy.inheritsCheck(
+                                            check.name(), check.isEnforced(), released, schema))) {
                 rest = rest.withLink(link.oid(), 0);
             }
         }

@@ -78,6 +78,10 @@ public final class TreeAlterations {
         } else {
             applyToTree(step.stream().map(each -> onColumn(each, table)).toList(), table);
         }
+        if (action instanceof AlterAction.AddConstraint
+                || action instanceof AlterAction.AddColumn) {
+            new NotEnforcedConflicts(session).freeKeyNames(table);
+        }
         boolean isSkipped =
                 action instanceof AlterAction.AddColumn add
                         && table.column(add.column().name().text()) != null;
@@ -546,11 +550,12 @@ public final class TreeAlterations {
     }
 
     private void dropCheck(AlterAction.DropConstraint drop, TableDescriptor table) {
+        boolean isEnforced = !table.hasNotEnforced(drop.name().text());
         alter(List.of(drop), table);
         for (TableDescriptor found : childrenOf(table)) {
             TableDescriptor child = current(found);
             CheckDescriptor check = InheritedParts.checkNamed(drop.name().text(), child);
-            if (check == null) {
+            if (check == null || (check.isEnforced() && !isEnforced)) {
                 continue;
             }
             if (only) {
@@ -671,14 +676,8 @@ public final class TreeAlterations {
                 : table.inheritance().originOf(ConstraintChanges.oidOf(constraint, table)) != 0;
     }
 
-    /// Whether a parent hands down a check of this name.
-    ///
-    /// @param mustBeEnforced whether to ignore the parents' NOT ENFORCED checks
     private boolean inheritsCheck(String name, boolean mustBeEnforced, TableDescriptor table) {
-        return Hierarchy.parents(table, changes.known()).stream()
-                .flatMap(parent -> Hierarchy.inheritableChecks(parent).stream())
-                .anyMatch(check ->
-                        check.name().equals(name) && (check.isEnforced() || !mustBeEnforced));
+        return Hierarchy.inheritsCheck(name, mustBeEnforced, table, changes.known());
     }
 
     private static boolean isHandedDownCheck(String name, TableDescriptor table) {

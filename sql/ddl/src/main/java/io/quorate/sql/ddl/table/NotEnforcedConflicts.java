@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.listing.DefaultNames;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -47,6 +48,17 @@ public record NotEnforcedConflicts(DdlSession session) {
                     .forEach(key -> freeName(key, table));
         }
         return current(table);
+    }
+
+    /// Frees the default names that new keys have taken in a table and the tables below it.
+    public void freeKeyNames(TableDescriptor table) {
+        for (TableDescriptor each : Hierarchy.tree(current(table), schema())) {
+            for (IndexDescriptor index : each.indexes()) {
+                if (index.constraint() != null) {
+                    freeName(index.name(), each);
+                }
+            }
+        }
     }
 
     /// Frees the written or default name of a new constraint, and returns the current table.
@@ -88,11 +100,11 @@ public record NotEnforcedConflicts(DdlSession session) {
     }
 
     private void dropWithCopies(String name, TableDescriptor table) {
-        Cascade.drop(addressOf(ConstraintChanges.oidOf(name, table)), false, session);
+        Cascade.drop(addressOf(oidOf(name, table)), false, session);
         for (TableDescriptor found : schema().childrenOf(table)) {
             TableDescriptor child = current(found);
             if (child.hasNotEnforced(name)
-                    && child.inheritance().originOf(ConstraintChanges.oidOf(name, child)) != 0
+                    && child.inheritance().originOf(oidOf(name, child)) != 0
                     && Hierarchy.inheritableChecks(table).stream()
                             .anyMatch(check -> check.name().equals(name))
                     && Hierarchy.parentsWithCheck(name, child, schema()) == 0) {
@@ -234,6 +246,19 @@ public record NotEnforcedConflicts(DdlSession session) {
             new Cascade(oids.stream().map(NotEnforcedConflicts::addressOf).toList(), session)
                     .drop(false);
         }
+    }
+
+    /// Returns the oid of the table's NOT ENFORCED constraint of this name, which a key may share.
+    private static long oidOf(String name, TableDescriptor table) {
+        return Stream.concat(
+                        table.checks().stream()
+                                .filter(each -> !each.isEnforced() && each.name().equals(name))
+                                .map(CheckDescriptor::oid),
+                        table.foreignKeys().stream()
+                                .filter(each -> !each.isEnforced() && each.name().equals(name))
+                                .map(ForeignKeyDescriptor::oid))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static CommentTarget addressOf(long constraint) {
