@@ -27,6 +27,7 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -224,6 +225,15 @@ public final class DefinitionBinder {
     public String domainCheck(Expression condition, SqlType type) {
         return store(
                 condition, (binding, tree) -> new Domains(binding).condition(tree, type, null));
+    }
+
+    /// A stored check of a domain, over a row of `VALUE` alone.
+    public Expr bindDomainCheck(String stored, DomainType domain) {
+        return new Domains(binding(null))
+                .condition(
+                        Parser.parseExpression(stored),
+                        domain.type(),
+                        domain.collationOfValue(context.schema()));
     }
 
     public BoundView view(Query query) {

@@ -3,6 +3,9 @@ package io.quorate.sql.ddl.type;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Acls;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
@@ -140,27 +143,37 @@ public final class DomainChanges {
             DdlSession session) {
         refuseInsideColumns(domain, session.changes().known());
         for (TableDescriptor table : usersOf(domain, session.changes().known())) {
-            for (ColumnDescriptor column : table.columns()) {
-                boolean breaks =
-                        isOf(column, domain, session.changes().known())
-                                && session.firstRow(
-                                                Statements.anyRow(
-                                                        Relations.ownRows(table, null),
-                                                        condition.apply(column)))
-                                        != null;
-                if (breaks) {
-                    throw new QuorateException(
-                                    code,
-                                    "column \""
-                                            + column.name()
-                                            + "\" of table \""
-                                            + table.name()
-                                            + "\" "
-                                            + what)
-                            .withObject(
-                                    ErrorObject.ofColumn(
-                                            table.schema(), table.name(), column.name()));
-                }
+            refuseIn(table, domain, condition, code, what, session);
+        }
+    }
+
+    /// As [#refuse], for the columns of one table.
+    private static void refuseIn(
+            TableDescriptor table,
+            DomainType domain,
+            Function<ColumnDescriptor, Expression> condition,
+            ErrorCode code,
+            String what,
+            DdlSession session) {
+        for (ColumnDescriptor column : table.columns()) {
+            boolean breaks =
+                    isOf(column, domain, session.changes().known())
+                            && session.firstRow(
+                                            Statements.anyRow(
+                                                    Relations.ownRows(table, null),
+                                                    condition.apply(column)))
+                                    != null;
+            if (breaks) {
+                throw new QuorateException(
+                                code,
+                                "column \""
+                                        + column.name()
+                                        + "\" of table \""
+                                        + table.name()
+                                        + "\" "
+                                        + what)
+                        .withObject(
+                                ErrorObject.ofColumn(table.schema(), table.name(), column.name()));
             }
         }
     }
@@ -223,18 +236,44 @@ public final class DomainChanges {
         return domain.withChecks(checks);
     }
 
-    /// Validates the domain's checks again, since their meaning may have changed.
-    static void revalidate(DomainType domain, DdlSession session) {
+    /// Validates those of the domain's checks again whose meaning may have changed. They run as the
+    /// owner of each table, because the session's role has not chosen their routines.
+    ///
+    /// @param before the schema in which they were last valid
+    static void revalidate(DomainType domain, Schema before, DdlSession session) {
         for (CheckDescriptor check : domain.checks()) {
-            if (check.validated()) {
-                session.changes().lock(DdlLock.ALTER, usersOf(domain, session.changes().known()));
-                validate(check.expressionSql(), domain, session);
+            String sql = check.expressionSql();
+            if (!check.validated() || keepsMeaning(sql, domain, before, session)) {
+                continue;
+            }
+            Schema schema = session.changes().known();
+            refuseInsideColumns(domain, schema);
+            session.changes().lock(DdlLock.ALTER, usersOf(domain, schema));
+            for (TableDescriptor table : usersOf(domain, session.changes().known())) {
+                session.actAs(
+                        Acls.owner(session.changes().known(), table.oid()),
+                        () -> validateIn(table, sql, domain, session));
             }
         }
     }
 
+    private static boolean keepsMeaning(
+            String sql, DomainType domain, Schema before, DdlSession session) {
+        Expr now = session.definitions().bindDomainCheck(sql, domain);
+        return !Exprs.callsRoutine(now)
+                && now.equals(session.definitionsIn(before).bindDomainCheck(sql, domain));
+    }
+
     private static void validate(String sql, DomainType domain, DdlSession session) {
-        refuse(
+        refuseInsideColumns(domain, session.changes().known());
+        usersOf(domain, session.changes().known())
+                .forEach(table -> validateIn(table, sql, domain, session));
+    }
+
+    private static void validateIn(
+            TableDescriptor table, String sql, DomainType domain, DdlSession session) {
+        refuseIn(
+                table,
                 domain,
                 column -> Expressions.not(over(column, sql, domain, session.changes().known())),
                 ErrorCode.CHECK_VIOLATION,
