@@ -327,7 +327,8 @@ public final class ConstraintChanges {
         checks.replaceAll(check -> check.name().equals(from) ? check.withName(to) : check);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         keys.replaceAll(key -> key.name().equals(from) ? key.withName(to) : key);
-        changes.put(renamedIndex(table, from, to).withChecks(checks).withForeignKeys(keys));
+        TableDescriptor renamed = isKey ? renamedIndex(table, from, to) : table;
+        changes.put(renamed.withChecks(checks).withForeignKeys(keys));
     }
 
     /// With the index of that name, and the constraint it serves, under another name.

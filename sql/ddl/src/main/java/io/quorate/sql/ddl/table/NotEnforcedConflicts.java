@@ -136,10 +136,15 @@ public record NotEnforcedConflicts(DdlSession session) {
                 "00000", "renaming NOT ENFORCED constraint \"%s\" to \"%s\"".formatted(name, to));
         for (TableDescriptor each : tree) {
             if (each.hasNotEnforced(name)) {
-                ConstraintChanges.rename(
-                        new AlterAction.RenameConstraint(new Name(name, 0), new Name(to, 0), 0),
-                        each,
-                        session);
+                List<CheckDescriptor> checks = new ArrayList<>(each.checks());
+                checks.replaceAll(check ->
+                        !check.isEnforced() && check.name().equals(name)
+                                ? check.withName(to)
+                                : check);
+                List<ForeignKeyDescriptor> keys = new ArrayList<>(each.foreignKeys());
+                keys.replaceAll(key ->
+                        !key.isEnforced() && key.name().equals(name) ? key.withName(to) : key);
+                session.changes().put(each.withChecks(checks).withForeignKeys(keys));
             }
         }
     }
