@@ -256,10 +256,19 @@ public final class Recomputation {
                                 computed.stream().anyMatch(column -> index.isAbout(column.id())))
                         .toList(),
                 table.checks().stream()
-                        .filter(each -> each.validated() && isAffected(each.expressionSql(), table))
+                        .filter(each ->
+                                each.validated()
+                                        && !isNew(each, table)
+                                        && isAffected(each.expressionSql(), table))
                         .toList(),
                 Hierarchy.lineage(table, changes.known()).stream()
                         .anyMatch(owner -> hasAffectedKey(owner, table)));
+    }
+
+    /// Whether the change itself has added the check, and so has validated it.
+    private boolean isNew(CheckDescriptor check, TableDescriptor table) {
+        TableDescriptor old = former.table(table.oid());
+        return old != null && old.checks().stream().noneMatch(each -> each.oid() == check.oid());
     }
 
     private boolean hasAffectedKey(TableDescriptor owner, TableDescriptor partition) {

@@ -143,37 +143,27 @@ public final class DomainChanges {
             DdlSession session) {
         refuseInsideColumns(domain, session.changes().known());
         for (TableDescriptor table : usersOf(domain, session.changes().known())) {
-            refuseIn(table, domain, condition, code, what, session);
-        }
-    }
-
-    /// As [#refuse], for the columns of one table.
-    private static void refuseIn(
-            TableDescriptor table,
-            DomainType domain,
-            Function<ColumnDescriptor, Expression> condition,
-            ErrorCode code,
-            String what,
-            DdlSession session) {
-        for (ColumnDescriptor column : table.columns()) {
-            boolean breaks =
-                    isOf(column, domain, session.changes().known())
-                            && session.firstRow(
-                                            Statements.anyRow(
-                                                    Relations.ownRows(table, null),
-                                                    condition.apply(column)))
-                                    != null;
-            if (breaks) {
-                throw new QuorateException(
-                                code,
-                                "column \""
-                                        + column.name()
-                                        + "\" of table \""
-                                        + table.name()
-                                        + "\" "
-                                        + what)
-                        .withObject(
-                                ErrorObject.ofColumn(table.schema(), table.name(), column.name()));
+            for (ColumnDescriptor column : table.columns()) {
+                boolean breaks =
+                        isOf(column, domain, session.changes().known())
+                                && session.firstRow(
+                                                Statements.anyRow(
+                                                        Relations.ownRows(table, null),
+                                                        condition.apply(column)))
+                                        != null;
+                if (breaks) {
+                    throw new QuorateException(
+                                    code,
+                                    "column \""
+                                            + column.name()
+                                            + "\" of table \""
+                                            + table.name()
+                                            + "\" "
+                                            + what)
+                            .withObject(
+                                    ErrorObject.ofColumn(
+                                            table.schema(), table.name(), column.name()));
+                }
             }
         }
     }
@@ -237,22 +227,17 @@ public final class DomainChanges {
     }
 
     /// Validates those of the domain's checks again whose meaning may have changed. They run as the
-    /// owner of each table, because the session's role has not chosen their routines.
+    /// domain's owner, who has chosen their routines.
     ///
     /// @param before the schema in which they were last valid
     static void revalidate(DomainType domain, Schema before, DdlSession session) {
         for (CheckDescriptor check : domain.checks()) {
             String sql = check.expressionSql();
-            if (!check.validated() || keepsMeaning(sql, domain, before, session)) {
-                continue;
-            }
-            Schema schema = session.changes().known();
-            refuseInsideColumns(domain, schema);
-            session.changes().lock(DdlLock.ALTER, usersOf(domain, schema));
-            for (TableDescriptor table : usersOf(domain, session.changes().known())) {
+            if (check.validated() && !keepsMeaning(sql, domain, before, session)) {
+                Schema schema = session.changes().known();
+                session.changes().lock(DdlLock.ALTER, usersOf(domain, schema));
                 session.actAs(
-                        Acls.owner(session.changes().known(), table.oid()),
-                        () -> validateIn(table, sql, domain, session));
+                        Acls.owner(schema, domain.oid()), () -> validate(sql, domain, session));
             }
         }
     }
@@ -265,15 +250,7 @@ public final class DomainChanges {
     }
 
     private static void validate(String sql, DomainType domain, DdlSession session) {
-        refuseInsideColumns(domain, session.changes().known());
-        usersOf(domain, session.changes().known())
-                .forEach(table -> validateIn(table, sql, domain, session));
-    }
-
-    private static void validateIn(
-            TableDescriptor table, String sql, DomainType domain, DdlSession session) {
-        refuseIn(
-                table,
+        refuse(
                 domain,
                 column -> Expressions.not(over(column, sql, domain, session.changes().known())),
                 ErrorCode.CHECK_VIOLATION,

@@ -26,6 +26,7 @@ import io.quorate.sql.ddl.schema.CompositeBounds;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.ddl.table.NotEnforcedConflicts;
+import io.quorate.sql.function.Volatility;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -64,13 +65,13 @@ public final class RowTypeUsers {
                 follow(old.asTable(), now.asTable(), session);
             }
         }
-        List<TableDescriptor> reclassed = new ArrayList<>();
+        List<TableDescriptor> recollated = new ArrayList<>();
         for (Change<Long, TableDescriptor> change :
                 after.objects().tables().changesSince(before.objects().tables())) {
             TableDescriptor old = change.before();
             TableDescriptor now = change.after();
-            if (old != null && now != null && changesClasses(old, now, after)) {
-                reclassed.add(now);
+            if (old != null && now != null && changesCollation(old, now, after)) {
+                recollated.add(now);
             }
             if (old == null
                     || (now != null
@@ -93,11 +94,11 @@ public final class RowTypeUsers {
             }
             follow(old, now, session);
         }
-        reclassed.forEach(table -> recomputeUsers(table, before, session));
+        recollated.forEach(table -> recomputeUsers(table, before, session));
     }
 
-    /// Computes again what depends on the character classes of a row type's fields, and validates the
-    /// checks over it. Stored rows need no conversion, since their order stays.
+    /// Computes again what depends on the collations of a row type's fields, and validates the
+    /// checks over it. Stored rows need no conversion, since a new order is refused for them.
     private static void recomputeUsers(TableDescriptor table, Schema before, DdlSession session) {
         Schema schema = session.changes().known();
         Map<Long, CatalogObject> reached = reachedFrom(table, schema);
@@ -135,9 +136,12 @@ public final class RowTypeUsers {
         return reached;
     }
 
-    /// Whether an expression can reach the table's row type through this user of it.
+    /// Whether an expression can reach the table's row type through this user of it. Only an
+    /// immutable routine promises the results that an index or a check relies on.
     private static boolean passesOn(CatalogObject user, TableDescriptor table) {
-        return user instanceof RoutineDescriptor
+        return (user instanceof RoutineDescriptor routine
+                        && routine.attributes().volatility() == Volatility.IMMUTABLE)
+                || user instanceof DomainType
                 || user instanceof OperatorDescriptor
                 || EmbeddedTypes.in(user).contains(table.oid());
     }
@@ -251,14 +255,12 @@ public final class RowTypeUsers {
                                 is.type(), was.collation(), is.collation(), schema));
     }
 
-    private static boolean changesClasses(TableDescriptor old, TableDescriptor now, Schema schema) {
-        return !changesOrder(old, now, schema)
-                && changesColumn(
-                        old,
-                        now,
-                        (was, is) ->
-                                Collations.differ(
-                                        is.type(), was.collation(), is.collation(), schema));
+    private static boolean changesCollation(
+            TableDescriptor old, TableDescriptor now, Schema schema) {
+        return changesColumn(
+                old,
+                now,
+                (was, is) -> Collations.differ(is.type(), was.collation(), is.collation(), schema));
     }
 
     private static boolean changesColumn(
