@@ -168,16 +168,18 @@ public record NotEnforcedConflicts(DdlSession session) {
 
     /// @param isKept tests the name of each NOT ENFORCED constraint once
     private static TableDescriptor keeping(TableDescriptor table, Predicate<String> isKept) {
-        return table.change()
-                .checks(
-                        table.checks().stream()
-                                .filter(check -> check.isEnforced() || isKept.test(check.name()))
-                                .toList())
-                .foreignKeys(
-                        table.foreignKeys().stream()
-                                .filter(key -> key.isEnforced() || isKept.test(key.name()))
-                                .toList())
-                .build();
+        List<CheckDescriptor> checks =
+                table.checks().stream()
+                        .filter(check -> check.isEnforced() || isKept.test(check.name()))
+                        .toList();
+        List<ForeignKeyDescriptor> keys =
+                table.foreignKeys().stream()
+                        .filter(key -> key.isEnforced() || isKept.test(key.name()))
+                        .toList();
+        // A change raises the version, by which an upgrade recognizes a table as it was created.
+        return checks.equals(table.checks()) && keys.equals(table.foreignKeys())
+                ? table
+                : table.change().checks(checks).foreignKeys(keys).build();
     }
 
     /// Drops the NOT ENFORCED checks that name a type or routine which is about to change.
