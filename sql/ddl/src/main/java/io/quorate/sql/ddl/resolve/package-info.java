@@ -1,4 +1,4 @@
-/// Resolves the relations and types that DDL statements name, and chooses names for new objects.
+/// Resolves the relations and types that DDL statements name, and chooses names and ids for new objects.
 @NullMarked
 package io.quorate.sql.ddl.resolve;
 

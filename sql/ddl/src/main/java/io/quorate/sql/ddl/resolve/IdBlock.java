@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.table;
+package io.quorate.sql.ddl.resolve;
 
 import io.quorate.tso.api.ClusterMeta;
 import java.util.function.LongSupplier;
