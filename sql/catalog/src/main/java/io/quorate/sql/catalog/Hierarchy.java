@@ -2,14 +2,12 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
-import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.Partitioning;
-import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -139,29 +137,6 @@ public final class Hierarchy {
                 parents(table, schema).stream()
                         .filter(parent -> parent.column(name) != null)
                         .count();
-    }
-
-    /// Returns the table with the columns over which a partition key of `owner` is bound. They have
-    /// the character classes of the owner's, so that a row has one key whichever table of the tree a
-    /// statement names. Returns the same object if no column differs.
-    public static TableDescriptor asKeyedBy(
-            TableDescriptor table, TableDescriptor owner, Schema schema) {
-        if (table.oid() == owner.oid()) {
-            return table;
-        }
-        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-        columns.replaceAll(own -> {
-            ColumnDescriptor keyed =
-                    Collation.appliesTo(own.type()) ? owner.column(own.name()) : null;
-            return keyed != null
-                            && Collations.differ(
-                                    own.type(), own.collation(), keyed.collation(), schema)
-                    ? own.withCollation(keyed.collation())
-                    : own;
-        });
-        return columns.equals(table.columns())
-                ? table
-                : table.withColumns(columns, table.nextColumnId());
     }
 
     /// Whether a parent of the table hands down a check of this name.

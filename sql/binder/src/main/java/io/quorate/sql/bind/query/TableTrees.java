@@ -18,6 +18,7 @@ import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
@@ -160,7 +161,7 @@ public final class TableTrees {
         if (key == null) {
             return member(table, indexes);
         }
-        TableDescriptor row = Hierarchy.asKeyedBy(root, table, schema);
+        TableDescriptor row = Collations.asKeyedBy(root, table, schema);
         List<Integer> numbers = key.keys().stream().map(sql -> numberOf(sql, row)).toList();
         List<TableDescriptor> partitions = schema.childrenOf(table);
         List<Bound> bounds = partitions.stream().map(TableTrees::boundOf).toList();
@@ -204,7 +205,7 @@ public final class TableTrees {
             Inheritance.Key key =
                     Check.present(
                             parent.inheritance().key(), "the parent of a partition has a key");
-            TableDescriptor row = Hierarchy.asKeyedBy(table, parent, schema);
+            TableDescriptor row = Collations.asKeyedBy(table, parent, schema);
             List<CollatedValue> keys =
                     key.keys().stream().map(sql -> expressions.ofPartitionKey(sql, row)).toList();
             List<Expr> values = CollatedValue.values(keys);

@@ -5,7 +5,9 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
@@ -217,6 +219,27 @@ public final class Collations {
         }
         CollationDescriptor own = schema.collation(collation.oid());
         return own != null && own.followsCtype();
+    }
+
+    /// Returns the table with the columns over which a partition key of `owner` is bound. They have
+    /// the character classes of the owner's, so that a row has one key whichever table of the tree a
+    /// statement names. Returns the same object if no column differs.
+    public static TableDescriptor asKeyedBy(
+            TableDescriptor table, TableDescriptor owner, Schema schema) {
+        if (table.oid() == owner.oid()) {
+            return table;
+        }
+        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
+        columns.replaceAll(own -> {
+            ColumnDescriptor keyed =
+                    Collation.appliesTo(own.type()) ? owner.column(own.name()) : null;
+            return keyed != null && differ(own.type(), own.collation(), keyed.collation(), schema)
+                    ? own.withCollation(keyed.collation())
+                    : own;
+        });
+        return columns.equals(table.columns())
+                ? table
+                : table.withColumns(columns, table.nextColumnId());
     }
 
     /// As [Derivation#and], in a database. Under `C.UTF-8`, an implicit `"C"` gives way to a locale.

@@ -274,8 +274,8 @@ public final class Recomputation {
     private boolean hasAffectedKey(TableDescriptor owner, TableDescriptor partition) {
         // A column's classes may differ from the owner's before the change, or after it.
         TableDescriptor row =
-                Hierarchy.asKeyedBy(
-                        Hierarchy.asKeyedBy(partition, owner, former), owner, changes.known());
+                Collations.asKeyedBy(
+                        Collations.asKeyedBy(partition, owner, former), owner, changes.known());
         return owner.partitionKeys().stream().anyMatch(key -> isAffected(key, row));
     }
 

@@ -7,6 +7,7 @@ import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
@@ -68,7 +69,7 @@ final class BoundChecks {
         DefinitionBinder binder = session.definitions();
         Inheritance.Key key =
                 Check.present(parent.inheritance().key(), "the parent of a partition has a key");
-        TableDescriptor row = Hierarchy.asKeyedBy(table, parent, session.changes().known());
+        TableDescriptor row = Collations.asKeyedBy(table, parent, session.changes().known());
         List<CollatedValue> bound =
                 key.keys().stream().map(sql -> binder.bindKey(sql, row)).toList();
         List<Expr> keys = CollatedValue.values(bound);
@@ -128,7 +129,7 @@ final class BoundChecks {
             DdlSession session) {
         Schema schema = session.changes().known();
         DefinitionBinder binder = session.definitions();
-        TableDescriptor row = Hierarchy.asKeyedBy(partition, above, schema);
+        TableDescriptor row = Collations.asKeyedBy(partition, above, schema);
         Predicate<String> keepsMeaning =
                 sql -> binder.bindCheck(sql, partition).equals(binder.bindCheck(condition, row));
         if (row.equals(partition) || keepsMeaning.test(condition)) {
