@@ -2,6 +2,7 @@ package io.quorate.sql.access;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -130,6 +131,15 @@ public final class Principal {
         return isSuperuser
                 || object.isTemporary()
                 || inherited.contains(Acls.owner(schema, object.oid()));
+    }
+
+    /// Returns the role that code runs as when it must run as an object's owner. A temporary object
+    /// has no recorded owner, so its code runs as this role.
+    public long effectiveOwnerOf(long object, Schema current) {
+        return current.object(object) instanceof CatalogObject.InSchema member
+                        && Schema.isTemporary(member.schema())
+                ? oid
+                : Acls.owner(current, object);
     }
 
     public void requireOwner(Securable object) {

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Acls;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -300,10 +299,8 @@ public final class DdlStatements {
                 yield "ALTER COLLATION";
             }
             case ObjectStatement.RefreshMaterializedView refresh -> {
-                session.actAs(
-                        Acls.owner(
-                                session.changes().known(),
-                                session.requireRelation(refresh.name()).oid()),
+                session.actAsOwnerOf(
+                        session.requireRelation(refresh.name()).oid(),
                         () -> ddl.refresh(refresh, session));
                 yield "REFRESH MATERIALIZED VIEW";
             }
@@ -393,7 +390,7 @@ public final class DdlStatements {
                 () ->
                         Namespaces.inCreationOrder(create.elements())
                                 .forEach(element -> authorized(element, session));
-        session.actAs(Acls.owner(schema, made.oid()), () -> session.inSchema(name, elements));
+        session.actAsOwnerOf(made.oid(), () -> session.inSchema(name, elements));
     }
 
     private Databases databases(DdlStatementSession session) {

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.legacy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Acls;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Relation;
@@ -66,9 +65,7 @@ public final class PartitionUpgrade {
     public static void run(@Nullable Relation relation, DdlSession session) {
         Relation stored = relation instanceof TablePart part ? part.table() : relation;
         if (stored instanceof TableDescriptor table && table.partitioning() != null) {
-            session.actAs(
-                    Acls.owner(session.changes().known(), table.oid()),
-                    () -> new PartitionUpgrade(session).upgrade(table));
+            session.actAsOwnerOf(table.oid(), () -> new PartitionUpgrade(session).upgrade(table));
         }
     }
 

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Acls;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -77,7 +76,6 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
                 || !dependsOnLocale(table, session)) {
             return;
         }
-        Schema schema = session.changes().known();
         // A USING clause makes the rewrite check the column's domains.
         Map<Integer, Expression> using = new TreeMap<>();
         table.visibleColumns().stream()
@@ -88,9 +86,8 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
                 "%s is rebuilt for the rules that locale \"%s\" has in this database"
                         .formatted(session.described(table), live.name()));
         try {
-            session.actAs(
-                    Acls.owner(schema, table.oid()),
-                    () -> TableRewrites.rewrite(table, table, using, session));
+            session.actAsOwnerOf(
+                    table.oid(), () -> TableRewrites.rewrite(table, table, using, session));
         } catch (QuorateException error) {
             if (!error.sqlState().startsWith("23")) {
                 throw error;

@@ -122,6 +122,11 @@ public interface DdlSession {
     /// Runs work with another role's privileges.
     void actAs(long role, Runnable work);
 
+    /// Runs work with the privileges of an object's [effective owner][Principal#effectiveOwnerOf].
+    default void actAsOwnerOf(long object, Runnable work) {
+        actAs(principal().effectiveOwnerOf(object, changes().known()), work);
+    }
+
     /// Throws UNDEFINED_OBJECT.
     String setting(String name);
 

@@ -52,10 +52,7 @@ public record TableChecker(
                 RowConversion revalidation =
                         new RowConversion(planner.conversion(binder.revalidation(table, names)));
                 // The functions that the table's owner chose run with the owner's privileges.
-                long owner =
-                        Schema.isTemporary(table.schema())
-                                ? session.principal().oid()
-                                : table.ownerIn(schema);
+                long owner = session.principal().effectiveOwnerOf(table.oid(), schema);
                 session.roles()
                         .actAs(owner, () -> task.run(check, table, revalidation.in(execution)));
             }

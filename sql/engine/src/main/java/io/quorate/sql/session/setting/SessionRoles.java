@@ -2,7 +2,6 @@ package io.quorate.sql.session.setting;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Session.Notice;
@@ -118,7 +117,7 @@ public final class SessionRoles {
 
     /// As [#asDefiner], for the role that owns an object.
     public <T> T asOwnerOf(Schema schema, long object, Supplier<T> work) {
-        return asDefiner(Acls.owner(schema, object), work);
+        return asDefiner(principal().effectiveOwnerOf(object, schema), work);
     }
 
     /// Whether the setting of this name chooses a role.
