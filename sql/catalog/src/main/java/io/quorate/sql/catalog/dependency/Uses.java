@@ -74,7 +74,12 @@ public final class Uses {
         return Stream.concat(
                         table.columns().stream().map(ColumnDescriptor::defaultSql),
                         table.checks().stream().map(CheckDescriptor::expressionSql))
-                .flatMap(expression -> of(expression, schema).stream())
+                .anyMatch(expression -> callRoutine(expression, schema));
+    }
+
+    /// Whether a stored expression calls a user's function or operator.
+    public static boolean callRoutine(@Nullable String expression, Schema schema) {
+        return of(expression, schema).stream()
                 .anyMatch(use ->
                         schema.routine(use.object()) != null
                                 || schema.object(use.object()) instanceof OperatorDescriptor);

@@ -6,10 +6,8 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Acls;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
@@ -49,8 +47,40 @@ public final class Recomputation {
     /// The session's database with the rules under which the tables were filled.
     private final Schema former;
 
-    /// What the notices say that objects are rebuilt for.
-    private final String reason;
+    private final Cause cause;
+
+    /// The change that makes stored results outdated.
+    public interface Cause {
+        /// Returns what the notices say that objects are rebuilt for.
+        String description();
+
+        /// Whether a bound expression of the table may have other results now.
+        boolean affects(String sql, TableDescriptor table);
+
+        /// Throws 42501 unless the session's role may have the table's checks, partition keys and
+        /// generated columns evaluated with the privileges of the table's owner.
+        void authorizeValidation(TableDescriptor table);
+    }
+
+    /// A change of the whole database's values or character classes.
+    private final class NewValues implements Cause {
+        @Override
+        public String description() {
+            return "the values of PostgreSQL " + changes.known().database().valuesVersion().major();
+        }
+
+        @Override
+        public boolean affects(String sql, TableDescriptor table) {
+            Expr now = session.definitions().bindKey(sql, table).value();
+            return Exprs.callsRoutine(now)
+                    || !now.equals(session.definitionsIn(former).bindKey(sql, table).value());
+        }
+
+        @Override
+        public void authorizeValidation(TableDescriptor table) {
+            // The right to alter the database, or to restore the table, has been checked.
+        }
+    }
 
     /// What is affected in one table.
     private record Work(
@@ -83,16 +113,16 @@ public final class Recomputation {
                 changes.catalog()
                         .with(old)
                         .schemaWith(live.oid(), changes.temporary().mark().objects());
-        reason = "the values of PostgreSQL " + live.valuesVersion().major();
+        cause = new NewValues();
     }
 
     /// For [#recompute] after a change within the session's database.
     ///
     /// @param former the schema before that change
-    public Recomputation(Schema former, String reason, DdlSession session) {
+    public Recomputation(Schema former, Cause cause, DdlSession session) {
         this.session = session;
         this.former = former;
-        this.reason = reason;
+        this.cause = cause;
         changes = session.changes();
     }
 
@@ -146,7 +176,7 @@ public final class Recomputation {
     /// As [#run], also if the database's own rules are unchanged.
     public void recompute(Collection<Long> oids) {
         for (Work work : lockAffected(withRows(oids))) {
-            session.actAs(Acls.owner(changes.known(), work.table().oid()), () -> carryOut(work));
+            session.actAsOwnerOf(work.table().oid(), () -> carryOut(work));
         }
     }
 
@@ -158,8 +188,8 @@ public final class Recomputation {
     public void requireReproducible(Collection<Long> oids) {
         for (Work work : lockAffected(withRows(oids))) {
             TableDescriptor table = current(work.table().oid());
-            session.actAs(
-                    Acls.owner(changes.known(), table.oid()),
+            session.actAsOwnerOf(
+                    table.oid(),
                     () -> {
                         if (!work.storedColumns().isEmpty()) {
                             requireSameColumns(table);
@@ -237,7 +267,12 @@ public final class Recomputation {
     private List<Work> lockAffected(List<TableDescriptor> tables) {
         List<Work> affected =
                 tables.stream().map(this::workIn).filter(work -> !work.isEmpty()).toList();
-        affected.forEach(work -> requireRecomputable(work, changes.known()));
+        for (Work work : affected) {
+            if (work.validatesRows() || !work.storedColumns().isEmpty()) {
+                cause.authorizeValidation(work.table());
+            }
+            requireRecomputable(work, changes.known());
+        }
         changes.lock(DdlLock.ALTER, affected.stream().map(Work::table).toList());
         return affected;
     }
@@ -256,19 +291,10 @@ public final class Recomputation {
                                 computed.stream().anyMatch(column -> index.isAbout(column.id())))
                         .toList(),
                 table.checks().stream()
-                        .filter(each ->
-                                each.validated()
-                                        && !isNew(each, table)
-                                        && isAffected(each.expressionSql(), table))
+                        .filter(each -> each.validated() && isAffected(each.expressionSql(), table))
                         .toList(),
                 Hierarchy.lineage(table, changes.known()).stream()
                         .anyMatch(owner -> hasAffectedKey(owner, table)));
-    }
-
-    /// Whether the change itself has added the check, and so has validated it.
-    private boolean isNew(CheckDescriptor check, TableDescriptor table) {
-        TableDescriptor old = former.table(table.oid());
-        return old != null && old.checks().stream().noneMatch(each -> each.oid() == check.oid());
     }
 
     private boolean hasAffectedKey(TableDescriptor owner, TableDescriptor partition) {
@@ -281,12 +307,7 @@ public final class Recomputation {
 
     /// Unbound text of an old release promises no result, and queries avoid its indexes.
     private boolean isAffected(@Nullable String sql, TableDescriptor table) {
-        if (sql == null || UnboundText.isMarked(sql)) {
-            return false;
-        }
-        DefinitionBinder before = session.definitionsIn(former);
-        Expr now = session.definitions().bindKey(sql, table).value();
-        return Exprs.callsRoutine(now) || !now.equals(before.bindKey(sql, table).value());
+        return sql != null && !UnboundText.isMarked(sql) && cause.affects(sql, table);
     }
 
     private static void requireRecomputable(Work work, Schema live) {
@@ -363,7 +384,7 @@ public final class Recomputation {
     }
 
     private void announce(String object) {
-        session.notice("00000", object + " is rebuilt for " + reason);
+        session.notice("00000", object + " is rebuilt for " + cause.description());
     }
 
     private TableDescriptor current(long oid) {

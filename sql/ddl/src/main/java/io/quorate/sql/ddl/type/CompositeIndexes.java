@@ -18,15 +18,13 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +38,8 @@ public final class CompositeIndexes {
 
     private final DdlSession session;
 
-    /// The oids of the changed types or functions, and of the routines and operators that use them.
-    private final Set<Long> affected = new HashSet<>();
-
-    private final Deque<CatalogObject> unvisited = new ArrayDeque<>();
+    /// The types or functions that the statement has changed.
+    private final List<CatalogObject> changed = new ArrayList<>();
 
     public CompositeIndexes(DdlSession session) {
         this.session = session;
@@ -64,9 +60,10 @@ public final class CompositeIndexes {
                 table -> table.rowType().type());
         addChanged(
                 before.objects().views(), after.objects().views(), view -> view.rowType().type());
-        for (TableDescriptor table : findUsers(after)) {
+        TypeUsers users = new TypeUsers(changed, after);
+        for (TableDescriptor table : users.candidates(TableDescriptor.class)) {
             for (IndexDescriptor index : table.secondary()) {
-                if (computesWith(affected::contains, index, table, after)) {
+                if (computesWith(users::isAffected, index, table, after)) {
                     rebuild(index, table);
                 }
             }
@@ -84,13 +81,14 @@ public final class CompositeIndexes {
             RoutineDescriptor old = change.before();
             RoutineDescriptor now = change.after();
             if (old != null && now != null && !old.body().equals(now.body())) {
-                add(now);
+                changed.add(now);
             }
         }
         LongPredicate isComposite = oid -> usesComposite(oid, List.of(before, after));
-        for (TableDescriptor table : findUsers(after)) {
+        TypeUsers users = new TypeUsers(changed, after);
+        for (TableDescriptor table : users.candidates(TableDescriptor.class)) {
             for (IndexDescriptor index : table.secondary()) {
-                if (computesWith(affected::contains, index, table, after)
+                if (computesWith(users::isAffected, index, table, after)
                         && computesWith(isComposite, index, table, after)) {
                     rebuild(index, table);
                 }
@@ -137,14 +135,8 @@ public final class CompositeIndexes {
             if (old != null
                     && now != null
                     && !haveSameAttributes(typeOf.apply(old), typeOf.apply(now))) {
-                add(now);
+                changed.add(now);
             }
-        }
-    }
-
-    private void add(CatalogObject object) {
-        if (affected.add(object.oid())) {
-            unvisited.add(object);
         }
     }
 
@@ -165,27 +157,6 @@ public final class CompositeIndexes {
                 || haveSameAttributes(old.element(), now.element());
     }
 
-    /// Completes [#affected], and returns the tables that may refer to any of it.
-    private List<TableDescriptor> findUsers(Schema schema) {
-        Map<Long, TableDescriptor> tables = new TreeMap<>();
-        while (!unvisited.isEmpty()) {
-            Cancellation.step();
-            CatalogObject object = unvisited.remove();
-            if (object instanceof TableDescriptor table) {
-                tables.put(table.oid(), table);
-            }
-            for (CatalogObject user : schema.referrersOf(object)) {
-                if (user instanceof TableDescriptor table) {
-                    tables.put(table.oid(), table);
-                } else if ((user instanceof RoutineDescriptor || user instanceof OperatorDescriptor)
-                        && includes(affected::contains, Uses.of(user, schema))) {
-                    add(user);
-                }
-            }
-        }
-        return List.copyOf(tables.values());
-    }
-
     /// Whether the expressions or the predicate of an index use an object whose oid matches.
     private static boolean computesWith(
             LongPredicate oids, IndexDescriptor index, TableDescriptor table, Schema schema) {
@@ -194,29 +165,11 @@ public final class CompositeIndexes {
             if (sql != null
                     && column.isHidden()
                     && index.isAbout(column.id())
-                    && (includes(oids, Uses.of(sql, schema)) || readsType(oids, sql, table))) {
+                    && TypeUsers.computesWith(oids, sql, table, schema)) {
                 return true;
             }
         }
         return false;
-    }
-
-    private static boolean includes(LongPredicate oids, Set<Use> uses) {
-        return uses.stream().anyMatch(use -> oids.test(use.object()));
-    }
-
-    private static boolean readsType(LongPredicate oids, String sql, TableDescriptor table) {
-        if (oids.test(table.oid()) && StoredExpressions.readsOwnRow(sql)) {
-            return true;
-        }
-        return table.visibleColumns().stream()
-                .anyMatch(column ->
-                        matches(oids, column.type())
-                                && StoredExpressions.namesColumn(sql, column.name()));
-    }
-
-    private static boolean matches(LongPredicate oids, @Nullable SqlType type) {
-        return type != null && (oids.test(type.oid()) || matches(oids, type.element()));
     }
 
     /// PostgreSQL changes the type whatever becomes of an index, and a migration may repair a function in its next statement.

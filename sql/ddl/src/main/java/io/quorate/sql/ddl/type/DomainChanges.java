@@ -3,9 +3,6 @@ package io.quorate.sql.ddl.type;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Acls;
-import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
@@ -226,27 +223,11 @@ public final class DomainChanges {
         return domain.withChecks(checks);
     }
 
-    /// Validates those of the domain's checks again whose meaning may have changed. They run as the
-    /// domain's owner, who has chosen their routines.
-    ///
-    /// @param before the schema in which they were last valid
-    static void revalidate(DomainType domain, Schema before, DdlSession session) {
-        for (CheckDescriptor check : domain.checks()) {
-            String sql = check.expressionSql();
-            if (check.validated() && !keepsMeaning(sql, domain, before, session)) {
-                Schema schema = session.changes().known();
-                session.changes().lock(DdlLock.ALTER, usersOf(domain, schema));
-                session.actAs(
-                        Acls.owner(schema, domain.oid()), () -> validate(sql, domain, session));
-            }
-        }
-    }
-
-    private static boolean keepsMeaning(
-            String sql, DomainType domain, Schema before, DdlSession session) {
-        Expr now = session.definitions().bindDomainCheck(sql, domain);
-        return !Exprs.callsRoutine(now)
-                && now.equals(session.definitionsIn(before).bindDomainCheck(sql, domain));
+    /// Validates one of the domain's checks again. It runs as the domain's owner, who has chosen
+    /// its routines.
+    static void revalidate(String sql, DomainType domain, DdlSession session) {
+        session.changes().lock(DdlLock.ALTER, usersOf(domain, session.changes().known()));
+        session.actAsOwnerOf(domain.oid(), () -> validate(sql, domain, session));
     }
 
     private static void validate(String sql, DomainType domain, DdlSession session) {

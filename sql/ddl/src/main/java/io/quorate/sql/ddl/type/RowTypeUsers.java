@@ -1,44 +1,25 @@
 package io.quorate.sql.ddl.type;
 
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.CatalogObject;
-import io.quorate.sql.catalog.Hierarchy;
-import io.quorate.sql.catalog.OperatorDescriptor;
-import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.RoutineDescriptor;
-import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
-import io.quorate.sql.catalog.dependency.Uses;
-import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
-import io.quorate.sql.catalog.part.CommentTarget;
-import io.quorate.sql.catalog.reference.Reference;
-import io.quorate.sql.ddl.backfill.Recomputation;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.CompositeBounds;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.ddl.table.NotEnforcedConflicts;
-import io.quorate.sql.function.Volatility;
 import io.quorate.sql.type.SqlType;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiPredicate;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongPredicate;
 
 /// Keeps the columns, attributes and domains whose type is a relation's row type in step with that relation.
 public final class RowTypeUsers {
@@ -94,76 +75,7 @@ public final class RowTypeUsers {
             }
             follow(old, now, session);
         }
-        recollated.forEach(table -> recomputeUsers(table, before, session));
-    }
-
-    /// Computes again what depends on the collations of a row type's fields, and validates the
-    /// checks over it. Stored rows need no conversion, since a new order is refused for them.
-    private static void recomputeUsers(TableDescriptor table, Schema before, DdlSession session) {
-        Schema schema = session.changes().known();
-        Map<Long, CatalogObject> reached = reachedFrom(table, schema);
-        Set<Long> oids = new LinkedHashSet<>();
-        for (CatalogObject object : reached.values()) {
-            if (object instanceof TableDescriptor user
-                    && (EmbeddedTypes.in(user).contains(table.oid())
-                            || expressionsOf(user)
-                                    .anyMatch(sql -> uses(sql, table, reached, schema)))) {
-                Hierarchy.withPartitions(user, schema).forEach(each -> oids.add(each.oid()));
-            }
-        }
-        new Recomputation(before, "the new collation in " + session.described(table), session)
-                .recompute(oids);
-        for (CatalogObject object : reached.values()) {
-            if (object instanceof DomainType domain) {
-                DomainChanges.revalidate(domain, before, session);
-            }
-        }
-    }
-
-    /// Returns the table and the objects that may use its row type, directly or through types,
-    /// routines and operators. The keys are their oids.
-    private static Map<Long, CatalogObject> reachedFrom(TableDescriptor table, Schema schema) {
-        Map<Long, CatalogObject> reached = new TreeMap<>(Map.of(table.oid(), table));
-        Deque<CatalogObject> pending = new ArrayDeque<>(List.of(table));
-        while (!pending.isEmpty()) {
-            Cancellation.step();
-            for (CatalogObject user : schema.referrersOf(pending.remove())) {
-                if (reached.putIfAbsent(user.oid(), user) == null && passesOn(user, table)) {
-                    pending.add(user);
-                }
-            }
-        }
-        return reached;
-    }
-
-    /// Whether an expression can reach the table's row type through this user of it. Only an
-    /// immutable routine promises the results that an index or a check relies on.
-    private static boolean passesOn(CatalogObject user, TableDescriptor table) {
-        return (user instanceof RoutineDescriptor routine
-                        && routine.attributes().volatility() == Volatility.IMMUTABLE)
-                || user instanceof DomainType
-                || user instanceof OperatorDescriptor
-                || EmbeddedTypes.in(user).contains(table.oid());
-    }
-
-    /// The partition keys, generated columns, index expressions and checks of a table.
-    private static Stream<String> expressionsOf(TableDescriptor table) {
-        return Stream.of(
-                        table.inheritance().keys().stream(),
-                        table.columns().stream()
-                                .filter(ColumnDescriptor::isGenerated)
-                                .flatMap(column -> Stream.ofNullable(column.defaultSql())),
-                        table.checks().stream().map(CheckDescriptor::expressionSql))
-                .flatMap(each -> each);
-    }
-
-    /// Whether a stored expression names the table's row type, or an object that passes it on.
-    private static boolean uses(
-            String sql, TableDescriptor table, Map<Long, CatalogObject> reached, Schema schema) {
-        return usesRowType(sql, table, schema)
-                || Uses.of(sql, schema).stream()
-                        .flatMap(use -> Stream.ofNullable(reached.get(use.object())))
-                        .anyMatch(used -> passesOn(used, table));
+        recollated.forEach(table -> new FieldCollationChange(table, before, session).apply());
     }
 
     /// A partition key can have the row type through a column, a cast or a function's result.
@@ -205,23 +117,13 @@ public final class RowTypeUsers {
     /// Whether an index, generated column or partition key of `user` names the table's row type.
     private static boolean computesWith(
             TableDescriptor table, TableDescriptor user, Schema schema) {
-        return user.inheritance().keys().stream().anyMatch(key -> usesRowType(key, table, schema))
+        LongPredicate isRowType = oid -> oid == table.oid();
+        return user.inheritance().keys().stream()
+                        .anyMatch(key -> TypeUsers.names(isRowType, key, schema))
                 || user.columns().stream()
                         .filter(ColumnDescriptor::isGenerated)
-                        .anyMatch(column -> usesRowType(column.defaultSql(), table, schema));
-    }
-
-    /// Whether a stored expression names a table's row type. A `regclass` constant has the same oid, and does not count.
-    private static boolean usesRowType(
-            @Nullable String expression, TableDescriptor table, Schema schema) {
-        Set<Reference.Target> targets = new LinkedHashSet<>();
-        for (Reference.Target target : References.targetsOf(expression)) {
-            if (target instanceof Reference.Sql sql) {
-                targets.addAll(References.parse(sql));
-            }
-        }
-        targets.remove(new Reference.Id(CommentTarget.RELATION, table.oid(), 0));
-        return Uses.of(targets, schema).contains(new Use(table.oid(), 0));
+                        .anyMatch(
+                                column -> TypeUsers.names(isRowType, column.defaultSql(), schema));
     }
 
     private static boolean changesType(TableDescriptor old, TableDescriptor now) {
