@@ -138,7 +138,10 @@ final class AlterTableTest {
                             // It looks for a partitioned table's column before the first pass.
                             "^(?=.*ADD (?:IF NOT EXISTS )?(.) ).*ALTER \\1 SET NOT NULL.*column \"\\1\" of relation",
                             // It drops a child's column before it alters it.
-                            "ALTER (.) DROP.*DROP (?:IF EXISTS )?\\2.*column \"\\2\" of relation \"t\\d"));
+                            "ALTER (.) DROP.*DROP (?:IF EXISTS )?\\2.*column \"\\2\" of relation \"t\\d",
+                            // It changes the type of an identity's sequence before it drops the
+                            // identity.
+                            "^(?=.*ALTER (.) DROP IDENTITY).*ALTER \\3 TYPE.*identity column type must be"));
 
     /// PostgreSQL ignores the sequence options of a column that the same statement adds. Here they take effect.
     private static final Pattern IGNORED_OPTIONS =
