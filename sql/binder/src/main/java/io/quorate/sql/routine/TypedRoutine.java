@@ -96,6 +96,12 @@ public final class TypedRoutine {
         return Collections.unmodifiableList(parameters);
     }
 
+    /// Whether a parameter or the result has a type with fields.
+    public boolean hasFields() {
+        return !result.fields().isEmpty()
+                || parameters.stream().anyMatch(each -> !each.type().fields().isEmpty());
+    }
+
     public List<Parameter> inputs() {
         return inputs;
     }

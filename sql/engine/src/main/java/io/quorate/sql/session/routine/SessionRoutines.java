@@ -60,9 +60,28 @@ public final class SessionRoutines {
         /// Stands for a role in one version of the catalog.
         @Nullable Principal lastAllowed;
 
-        Known(Signature signature, TypedRoutine routine) {
+        /// The last schema in which the fields of the routine's types were compared.
+        private Schema checkedIn;
+
+        Known(Signature signature, TypedRoutine routine, Schema schema) {
             this.signature = signature;
             this.routine = routine;
+            checkedIn = schema;
+        }
+
+        /// Whether the fields of its row types still have the same collations and domains, which a
+        /// signature does not show.
+        boolean isCurrentIn(Schema schema) {
+            if (schema != checkedIn && routine.hasFields()) {
+                TypedRoutine now =
+                        new TypedRoutine(routine.descriptor(), signature, schema, List.of());
+                if (!now.parameters().equals(routine.parameters())
+                        || !now.result().equals(routine.result())) {
+                    return false;
+                }
+            }
+            checkedIn = schema;
+            return true;
         }
     }
 
@@ -226,7 +245,8 @@ public final class SessionRoutines {
         List<Known> entries = known.getOrDefault((int) descriptor.oid(), List.of());
         for (Known entry : entries) {
             if (entry.routine.descriptor() == descriptor
-                    && (entry.signature == signature || entry.signature.equals(signature))) {
+                    && (entry.signature == signature || entry.signature.equals(signature))
+                    && entry.isCurrentIn(schema)) {
                 return entry;
             }
         }
@@ -236,13 +256,16 @@ public final class SessionRoutines {
         Known entry =
                 new Known(
                         signature,
-                        new TypedRoutine(descriptor, signature, schema, session.searchPath()));
+                        new TypedRoutine(descriptor, signature, schema, session.searchPath()),
+                        schema);
         known.put(
                 (int) descriptor.oid(),
                 Stream.concat(
                                 Stream.of(entry),
                                 entries.stream()
-                                        .filter(each -> each.routine.descriptor() == descriptor))
+                                        .filter(each ->
+                                                each.routine.descriptor() == descriptor
+                                                        && !each.signature.equals(signature)))
                         .limit(SIGNATURES_MAX)
                         .toList());
         return entry;
