@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.AvailableExtension;
@@ -28,6 +29,9 @@ import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
+import io.quorate.sql.function.Volatility;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -230,6 +234,44 @@ final class CatalogDiff {
             }
             if (before.table(target.object()) != null) {
                 footprint.tables().add(target.object());
+            }
+        }
+        if (!targets.isEmpty()
+                && is.oids().stream()
+                        .anyMatch(oid -> after.objects(scope).tables().containsKey(oid))) {
+            shareTypesOfRoutines(targets);
+        }
+    }
+
+    /// Adds the composite and row types that a table begins to compute with through immutable
+    /// routines or operators. A concurrent change of such a type would otherwise miss the table's
+    /// new index or check.
+    private void shareTypesOfRoutines(Set<Use> targets) {
+        Schema schema = after.schema(scope);
+        Deque<Long> pending = new ArrayDeque<>();
+        for (Use target : targets) {
+            CatalogObject used = schema.object(target.object());
+            if (used instanceof OperatorDescriptor
+                    || (used instanceof RoutineDescriptor routine
+                            && routine.attributes().volatility() == Volatility.IMMUTABLE)) {
+                pending.add(used.oid());
+            }
+        }
+        Set<Long> seen = new HashSet<>(pending);
+        while (!pending.isEmpty()) {
+            Cancellation.step();
+            CatalogObject object = schema.object(pending.remove());
+            if (object instanceof RoutineDescriptor || object instanceof OperatorDescriptor) {
+                Uses.of(object, schema).stream()
+                        .map(Use::object)
+                        .filter(seen::add)
+                        .forEach(pending::add);
+            } else if (object != null) {
+                TypeDescriptor type = schema.typeOrRowType(object.oid());
+                if (type != null && type.type().hasKnownFields()) {
+                    footprint.shared().add(Footprint.object(object.oid()));
+                    EmbeddedTypes.in(object).stream().filter(seen::add).forEach(pending::add);
+                }
             }
         }
     }
