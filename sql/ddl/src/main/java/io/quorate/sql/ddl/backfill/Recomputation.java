@@ -54,12 +54,22 @@ public final class Recomputation {
         /// Returns what the notices say that objects are rebuilt for.
         String description();
 
-        /// Whether a bound expression of the table may have other results now.
-        boolean affects(String sql, TableDescriptor table);
+        /// Whether a bound expression of the table has to be evaluated again.
+        boolean affects(Purpose purpose, String sql, TableDescriptor table);
 
-        /// Throws 42501 unless the session's role may have the table's checks, partition keys and
-        /// generated columns evaluated with the privileges of the table's owner.
-        void authorizeValidation(TableDescriptor table);
+        /// Throws 42501 unless the session's role may have expressions evaluated with the privileges
+        /// of the table's owner.
+        ///
+        /// @param table has only the checks and indexes that will be evaluated
+        void authorize(TableDescriptor table);
+    }
+
+    /// What a table uses an expression for.
+    public enum Purpose {
+        INDEX,
+        GENERATED_COLUMN,
+        CHECK,
+        PARTITION_KEY
     }
 
     /// A change of the whole database's values or character classes.
@@ -70,14 +80,14 @@ public final class Recomputation {
         }
 
         @Override
-        public boolean affects(String sql, TableDescriptor table) {
+        public boolean affects(Purpose purpose, String sql, TableDescriptor table) {
             Expr now = session.definitions().bindKey(sql, table).value();
             return Exprs.callsRoutine(now)
                     || !now.equals(session.definitionsIn(former).bindKey(sql, table).value());
         }
 
         @Override
-        public void authorizeValidation(TableDescriptor table) {
+        public void authorize(TableDescriptor table) {
             // The right to alter the database, or to restore the table, has been checked.
         }
     }
@@ -95,6 +105,16 @@ public final class Recomputation {
 
         boolean validatesRows() {
             return !checks.isEmpty() || hasPartitionKey;
+        }
+
+        /// The partitions of an earlier release share the keys of their table.
+        boolean needsRewrite() {
+            return !storedColumns.isEmpty() || (hasPartitionKey && table.partitioning() != null);
+        }
+
+        /// Returns the table without its indexes, and with only the affected checks.
+        TableDescriptor withOnlyChecks(TableDescriptor current) {
+            return current.withSecondary(List.of()).withoutUnusedColumns().withChecks(checks);
         }
     }
 
@@ -268,9 +288,7 @@ public final class Recomputation {
         List<Work> affected =
                 tables.stream().map(this::workIn).filter(work -> !work.isEmpty()).toList();
         for (Work work : affected) {
-            if (work.validatesRows() || !work.storedColumns().isEmpty()) {
-                cause.authorizeValidation(work.table());
-            }
+            cause.authorize(work.needsRewrite() ? work.table() : work.withOnlyChecks(work.table()));
             requireRecomputable(work, changes.known());
         }
         changes.lock(DdlLock.ALTER, affected.stream().map(Work::table).toList());
@@ -281,7 +299,14 @@ public final class Recomputation {
         Cancellation.step();
         List<ColumnDescriptor> computed =
                 table.columns().stream()
-                        .filter(each -> each.isGenerated() && isAffected(each.defaultSql(), table))
+                        .filter(each ->
+                                each.isGenerated()
+                                        && isAffected(
+                                                each.isHidden()
+                                                        ? Purpose.INDEX
+                                                        : Purpose.GENERATED_COLUMN,
+                                                each.defaultSql(),
+                                                table))
                         .toList();
         return new Work(
                 table,
@@ -291,7 +316,9 @@ public final class Recomputation {
                                 computed.stream().anyMatch(column -> index.isAbout(column.id())))
                         .toList(),
                 table.checks().stream()
-                        .filter(each -> each.validated() && isAffected(each.expressionSql(), table))
+                        .filter(each ->
+                                each.validated()
+                                        && isAffected(Purpose.CHECK, each.expressionSql(), table))
                         .toList(),
                 Hierarchy.lineage(table, changes.known()).stream()
                         .anyMatch(owner -> hasAffectedKey(owner, table)));
@@ -302,12 +329,13 @@ public final class Recomputation {
         TableDescriptor row =
                 Collations.asKeyedBy(
                         Collations.asKeyedBy(partition, owner, former), owner, changes.known());
-        return owner.partitionKeys().stream().anyMatch(key -> isAffected(key, row));
+        return owner.partitionKeys().stream()
+                .anyMatch(key -> isAffected(Purpose.PARTITION_KEY, key, row));
     }
 
     /// Unbound text of an old release promises no result, and queries avoid its indexes.
-    private boolean isAffected(@Nullable String sql, TableDescriptor table) {
-        return sql != null && !UnboundText.isMarked(sql) && cause.affects(sql, table);
+    private boolean isAffected(Purpose purpose, @Nullable String sql, TableDescriptor table) {
+        return sql != null && !UnboundText.isMarked(sql) && cause.affects(purpose, sql, table);
     }
 
     private static void requireRecomputable(Work work, Schema live) {
@@ -348,17 +376,13 @@ public final class Recomputation {
 
     private void carryOut(Work work) {
         TableDescriptor table = current(work.table().oid());
-        // The partitions of an earlier release share the keys of their table.
-        if (!work.storedColumns().isEmpty()
-                || (work.hasPartitionKey() && table.partitioning() != null)) {
+        if (work.needsRewrite()) {
             rewrite(table);
             return;
         }
         if (work.validatesRows()) {
-            TableDescriptor checked =
-                    table.withSecondary(List.of()).withoutUnusedColumns().withChecks(work.checks());
             UnaryOperator<@Nullable Object[]> validation =
-                    session.conversion(table, checked, Map.of());
+                    session.conversion(table, work.withOnlyChecks(table), Map.of());
             Backfill.forEachRow(
                     table,
                     changes,

@@ -29,8 +29,9 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Rebuilds the indexes that compute with a composite or row type whose attributes were added or dropped. The rows stay as they
-/// are, but `p IS NULL` may have another value for them. Searches would then miss rows.
+/// Rebuilds the indexes that compute with a composite or row type whose attributes were added or
+/// dropped, or have a new collation. The rows stay as they are, but `p IS NULL` or `upper((p).name)`
+/// may have another value for them. Searches would then miss rows.
 public final class CompositeIndexes {
     /// The classes of SQLSTATE that blame an index's expressions or the rows, and not the transaction or the cluster.
     private static final Set<String> DEFINITION_ERRORS =
@@ -60,10 +61,18 @@ public final class CompositeIndexes {
                 table -> table.rowType().type());
         addChanged(
                 before.objects().views(), after.objects().views(), view -> view.rowType().type());
-        TypeUsers users = new TypeUsers(changed, after);
+        for (Change<Long, TableDescriptor> change :
+                after.objects().tables().changesSince(before.objects().tables())) {
+            TableDescriptor old = change.before();
+            TableDescriptor now = change.after();
+            if (old != null && now != null && RowTypeUsers.changesCollation(old, now, after)) {
+                changed.add(now);
+            }
+        }
+        TypeUsers users = new TypeUsers(changed, TypeUsers.Reach.TYPES_AND_READS, after);
         for (TableDescriptor table : users.candidates(TableDescriptor.class)) {
             for (IndexDescriptor index : table.secondary()) {
-                if (computesWith(users::isAffected, index, table, after)) {
+                if (computesWith(users::isAffected, index, table, users)) {
                     rebuild(index, table);
                 }
             }
@@ -85,11 +94,11 @@ public final class CompositeIndexes {
             }
         }
         LongPredicate isComposite = oid -> usesComposite(oid, List.of(before, after));
-        TypeUsers users = new TypeUsers(changed, after);
+        TypeUsers users = new TypeUsers(changed, TypeUsers.Reach.TYPES_AND_READS, after);
         for (TableDescriptor table : users.candidates(TableDescriptor.class)) {
             for (IndexDescriptor index : table.secondary()) {
-                if (computesWith(users::isAffected, index, table, after)
-                        && computesWith(isComposite, index, table, after)) {
+                if (computesWith(users::isAffected, index, table, users)
+                        && computesWith(isComposite, index, table, users)) {
                     rebuild(index, table);
                 }
             }
@@ -159,13 +168,13 @@ public final class CompositeIndexes {
 
     /// Whether the expressions or the predicate of an index use an object whose oid matches.
     private static boolean computesWith(
-            LongPredicate oids, IndexDescriptor index, TableDescriptor table, Schema schema) {
+            LongPredicate oids, IndexDescriptor index, TableDescriptor table, TypeUsers users) {
         for (ColumnDescriptor column : table.columns()) {
             String sql = column.defaultSql();
             if (sql != null
                     && column.isHidden()
                     && index.isAbout(column.id())
-                    && TypeUsers.computesWith(oids, sql, table, schema)) {
+                    && users.computesWith(oids, sql, table)) {
                 return true;
             }
         }

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.type;
 
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.bind.DefinitionBinder;
@@ -14,7 +15,9 @@ import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.backfill.Recomputation;
+import io.quorate.sql.ddl.backfill.Recomputation.Purpose;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.type.TypeUsers.Reach;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,9 +25,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Recomputes the indexes and generated columns, and validates the checks and partition bounds, that
-/// depend on the collations of a row type's fields. Stored values of the type need no conversion,
-/// because [RowTypeUsers] refuses a new sort order for them.
+/// Recomputes the generated columns, and validates the checks and partition bounds, that depend on
+/// the collations of a row type's fields. [CompositeIndexes] rebuilds the indexes afterwards. Stored
+/// values of the type need no conversion, because [RowTypeUsers] refuses a new sort order for them.
 final class FieldCollationChange implements Recomputation.Cause {
     private final TableDescriptor changed;
     private final Schema before;
@@ -37,7 +40,7 @@ final class FieldCollationChange implements Recomputation.Cause {
         this.changed = changed;
         this.before = before;
         this.session = session;
-        users = new TypeUsers(List.of(changed), schema());
+        users = new TypeUsers(List.of(changed), Reach.TYPES, schema());
     }
 
     void apply() {
@@ -57,13 +60,17 @@ final class FieldCollationChange implements Recomputation.Cause {
     }
 
     @Override
-    public boolean affects(String sql, TableDescriptor table) {
-        return usesRowType(sql, table)
-                && (isNew(sql, table) || mayDiffer(binder -> binder.bindKey(sql, table).value()));
+    public boolean affects(Purpose purpose, String sql, TableDescriptor table) {
+        if (purpose == Purpose.INDEX || !usesRowType(sql, table)) {
+            return false;
+        }
+        Function<DefinitionBinder, Expr> binding = binder -> binder.bindKey(sql, table).value();
+        return (purpose != Purpose.CHECK || isImmutable(binding))
+                && (isNew(sql, table) || mayDiffer(sql, binding));
     }
 
     @Override
-    public void authorizeValidation(TableDescriptor table) {
+    public void authorize(TableDescriptor table) {
         Securable object = Securable.of(table);
         if (!session.principal().owns(object) && runsUserCode(table)) {
             refuse(object);
@@ -73,13 +80,16 @@ final class FieldCollationChange implements Recomputation.Cause {
     private void validate(DomainType domain) {
         for (CheckDescriptor check : domain.checks()) {
             String sql = check.expressionSql();
+            Function<DefinitionBinder, Expr> binding =
+                    binder -> binder.bindDomainCheck(sql, domain);
             if (check.validated()
                     && (users.isAffected(domain.oid())
-                            || TypeUsers.names(users::isAffected, sql, schema()))
-                    && mayDiffer(binder -> binder.bindDomainCheck(sql, domain))) {
+                            || TypeUsers.names(users::isAffected, sql, Reach.TYPES, schema()))
+                    && isImmutable(binding)
+                    && mayDiffer(sql, binding)) {
                 Securable object = Securable.of(domain);
                 if (!session.principal().owns(object)
-                        && runsUserCode(sql, session.definitions().bindDomainCheck(sql, domain))) {
+                        && runsUserCode(sql, binding.apply(session.definitions()))) {
                     refuse(object);
                 }
                 DomainChanges.revalidate(sql, domain, session);
@@ -88,7 +98,7 @@ final class FieldCollationChange implements Recomputation.Cause {
     }
 
     private boolean usesRowType(String sql, TableDescriptor table) {
-        return TypeUsers.computesWith(users::isAffected, sql, table, schema());
+        return users.computesWith(users::isAffected, sql, table);
     }
 
     /// Whether the statement itself has added the expression. It may then name a new field, which
@@ -101,20 +111,35 @@ final class FieldCollationChange implements Recomputation.Cause {
                         .noneMatch(sql::equals);
     }
 
-    /// Whether an expression over the row type may have other results now. One that calls routines
-    /// counts only if it is immutable, since stored rows may fail any other without this change.
-    private boolean mayDiffer(Function<DefinitionBinder, Expr> binding) {
-        Expr now = binding.apply(session.definitions());
-        return Exprs.callsRoutine(now)
-                ? Exprs.isImmutable(now)
-                : !now.equals(binding.apply(session.definitionsIn(before)));
+    /// Only an immutable check is validated. Stored rows may fail any other without this change.
+    private boolean isImmutable(Function<DefinitionBinder, Expr> binding) {
+        return Exprs.isImmutable(binding.apply(session.definitions()));
     }
 
-    /// Whether validating or rewriting the table runs routines or domains' checks. Indexes do not
-    /// count, because any role that owns a type in one can already cause its rebuild.
+    /// Whether an expression binds differently now, or calls a routine that uses the row type.
+    private boolean mayDiffer(String sql, Function<DefinitionBinder, Expr> binding) {
+        Expr now = binding.apply(session.definitions());
+        return !now.equals(binding.apply(session.definitionsIn(before)))
+                || TypeUsers.names(this::isAffectedRoutine, sql, Reach.TYPES, schema())
+                || Exprs.any(now, this::passesRowToRoutine);
+    }
+
+    private boolean isAffectedRoutine(long oid) {
+        return users.isAffected(oid) && schema().typeOrRowType(oid) == null;
+    }
+
+    /// A polymorphic routine can take the row type without naming it.
+    private boolean passesRowToRoutine(Expr call) {
+        return Exprs.callsItself(call, Callee::runsStatements)
+                && call.children().stream()
+                        .anyMatch(
+                                argument -> TypeUsers.matches(users::isAffected, argument.type()));
+    }
+
+    /// Whether the table's expressions call routines or run the checks of domains.
     private boolean runsUserCode(TableDescriptor table) {
         List<String> expressions = new ArrayList<>();
-        for (ColumnDescriptor column : table.visibleColumns()) {
+        for (ColumnDescriptor column : table.columns()) {
             String sql = column.defaultSql();
             if (column.isGenerated() && sql != null) {
                 if (column.domain() != 0

@@ -15,6 +15,7 @@ import io.quorate.sql.ddl.schema.CompositeBounds;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.ddl.table.NotEnforcedConflicts;
+import io.quorate.sql.ddl.type.TypeUsers.Reach;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,11 +120,12 @@ public final class RowTypeUsers {
             TableDescriptor table, TableDescriptor user, Schema schema) {
         LongPredicate isRowType = oid -> oid == table.oid();
         return user.inheritance().keys().stream()
-                        .anyMatch(key -> TypeUsers.names(isRowType, key, schema))
+                        .anyMatch(key -> TypeUsers.names(isRowType, key, Reach.TYPES, schema))
                 || user.columns().stream()
                         .filter(ColumnDescriptor::isGenerated)
-                        .anyMatch(
-                                column -> TypeUsers.names(isRowType, column.defaultSql(), schema));
+                        .anyMatch(column ->
+                                TypeUsers.names(
+                                        isRowType, column.defaultSql(), Reach.TYPES, schema));
     }
 
     private static boolean changesType(TableDescriptor old, TableDescriptor now) {
@@ -157,8 +159,8 @@ public final class RowTypeUsers {
                                 is.type(), was.collation(), is.collation(), schema));
     }
 
-    private static boolean changesCollation(
-            TableDescriptor old, TableDescriptor now, Schema schema) {
+    /// Whether a column has another sort order or other character classes now.
+    static boolean changesCollation(TableDescriptor old, TableDescriptor now, Schema schema) {
         return changesColumn(
                 old,
                 now,

@@ -28,11 +28,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds what computes with some changed types or routines, directly or through other types,
-/// routines and operators.
-///
-/// A relation stands for its row type. Reading the relation's rows, or naming it in a `regclass`
-/// constant, is no use of that type.
+/// routines and operators. A relation stands for its row type.
 final class TypeUsers {
+    /// What counts as a use of a relation's row type.
+    enum Reach {
+        /// Only naming the type or one of its fields.
+        TYPES,
+        /// Also reading the relation's rows, or naming it in a `regclass` constant.
+        TYPES_AND_READS
+    }
+
+    private final Reach reach;
     private final Schema schema;
 
     /// The changed objects, and the types, routines and operators that use them.
@@ -41,7 +47,8 @@ final class TypeUsers {
     /// The changed objects, and all that refer to an affected object in any way.
     private final Map<Long, CatalogObject> candidates = new TreeMap<>();
 
-    TypeUsers(Collection<? extends CatalogObject> changed, Schema schema) {
+    TypeUsers(Collection<? extends CatalogObject> changed, Reach reach, Schema schema) {
+        this.reach = reach;
         this.schema = schema;
         for (CatalogObject object : changed) {
             affected.add(object.oid());
@@ -72,9 +79,8 @@ final class TypeUsers {
 
     /// Whether a stored expression of the table names an object whose oid matches, or reads a value
     /// of a type whose oid matches.
-    static boolean computesWith(
-            LongPredicate oids, String sql, TableDescriptor table, Schema schema) {
-        return names(oids, sql, schema)
+    boolean computesWith(LongPredicate oids, String sql, TableDescriptor table) {
+        return names(oids, sql, reach, schema)
                 || (oids.test(table.oid()) && StoredExpressions.readsOwnRow(sql))
                 || table.visibleColumns().stream()
                         .anyMatch(column ->
@@ -83,21 +89,22 @@ final class TypeUsers {
     }
 
     /// Whether a stored expression names a type, routine or operator whose oid matches.
-    static boolean names(LongPredicate oids, @Nullable String sql, Schema schema) {
-        return names(oids, References.targetsOf(sql), schema);
+    static boolean names(LongPredicate oids, @Nullable String sql, Reach reach, Schema schema) {
+        return names(oids, References.targetsOf(sql), reach, schema);
     }
 
     private boolean dependsOnAffected(CatalogObject user) {
         return user instanceof RoutineDescriptor || user instanceof OperatorDescriptor
-                ? names(this::isAffected, targetsOf(user), schema)
+                ? names(this::isAffected, targetsOf(user), reach, schema)
                 : EmbeddedTypes.in(user).stream().anyMatch(this::isAffected);
     }
 
-    /// Returns the targets of a routine or operator, without the relations that its body reads.
-    private static List<Target> targetsOf(CatalogObject user) {
+    /// Returns the targets of a routine or operator that are within the reach.
+    private List<Target> targetsOf(CatalogObject user) {
         List<Target> targets = new ArrayList<>();
         CatalogObject declaration = user;
-        if (user instanceof RoutineDescriptor routine
+        if (reach == Reach.TYPES
+                && user instanceof RoutineDescriptor routine
                 && routine.body() instanceof RoutineDescriptor.Standard body
                 && body.isBound()) {
             body.texts().forEach(sql -> targets.add(new Reference.Sql(sql, true)));
@@ -107,7 +114,8 @@ final class TypeUsers {
         return targets;
     }
 
-    private static boolean names(LongPredicate oids, List<Target> targets, Schema schema) {
+    private static boolean names(
+            LongPredicate oids, List<Target> targets, Reach reach, Schema schema) {
         List<Target> named =
                 targets.stream()
                         .flatMap(target ->
@@ -115,13 +123,15 @@ final class TypeUsers {
                                         ? References.parse(sql).stream()
                                         : Stream.of(target))
                         .filter(target ->
-                                !(target instanceof Reference.Id(CommentTarget to)
-                                        && to.classOid() == CommentTarget.RELATION))
+                                reach == Reach.TYPES_AND_READS
+                                        || !(target instanceof Reference.Id(CommentTarget to)
+                                                && to.classOid() == CommentTarget.RELATION))
                         .toList();
         return Uses.of(named, schema).stream().anyMatch(use -> oids.test(use.object()));
     }
 
-    private static boolean matches(LongPredicate oids, @Nullable SqlType type) {
+    /// Whether the oid of a type, or of its elements, matches.
+    static boolean matches(LongPredicate oids, @Nullable SqlType type) {
         return type != null && (oids.test(type.oid()) || matches(oids, type.element()));
     }
 }
