@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.schema;
 
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.AvailableExtension;
@@ -11,6 +10,7 @@ import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.OperatorDescriptor;
+import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -24,19 +24,21 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
-import io.quorate.sql.function.Volatility;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Computes the [Footprint] of the step from one catalog to another. Each kind of object states here
 /// which names it takes.
@@ -211,6 +213,7 @@ final class CatalogDiff {
                 note(
                         was == null ? new Traits("") : kind.traits(key, was),
                         is == null ? new Traits("") : kind.traits(key, is));
+                noteFields(was, is);
             }
         }
     }
@@ -236,44 +239,74 @@ final class CatalogDiff {
                 footprint.tables().add(target.object());
             }
         }
-        if (!targets.isEmpty()
-                && is.oids().stream()
-                        .anyMatch(oid -> after.objects(scope).tables().containsKey(oid))) {
-            shareTypesOfRoutines(targets);
+    }
+
+    /// Makes a change of a type's fields conflict with an index that begins to compute with that
+    /// type inside a routine. Neither change would otherwise see the other, and rebuild the index.
+    private void noteFields(@Nullable Object was, @Nullable Object is) {
+        if (was != null && is instanceof CatalogObject now && !fieldsOf(was).equals(fieldsOf(is))) {
+            footprint.exclusive().add(Footprint.fields(now.oid()));
+        }
+        if (is instanceof TableDescriptor table) {
+            Set<Long> types = typesInIndexedRoutines(table, after);
+            if (!types.isEmpty() && was instanceof TableDescriptor old) {
+                types.removeAll(typesInIndexedRoutines(old, before));
+            }
+            types.forEach(oid -> footprint.shared().add(Footprint.fields(oid)));
         }
     }
 
-    /// Adds the composite and row types that a table begins to compute with through immutable
-    /// routines or operators. A concurrent change of such a type would otherwise miss the table's
-    /// new index or check.
-    private void shareTypesOfRoutines(Set<Use> targets) {
-        Schema schema = after.schema(scope);
-        Deque<Long> pending = new ArrayDeque<>();
-        for (Use target : targets) {
-            CatalogObject used = schema.object(target.object());
-            if (used instanceof OperatorDescriptor
-                    || (used instanceof RoutineDescriptor routine
-                            && routine.attributes().volatility() == Volatility.IMMUTABLE)) {
-                pending.add(used.oid());
-            }
+    /// Returns what an index that computes with a composite or row type relies on.
+    private static List<?> fieldsOf(Object descriptor) {
+        return switch (descriptor) {
+            case TableDescriptor table ->
+                    table.visibleColumns().stream()
+                            .map(each -> Arrays.asList(each.id(), each.type(), each.collation()))
+                            .toList();
+            case ViewDescriptor view -> view.rowType().type().fields();
+            case TypeDescriptor type -> type.type().fields();
+            default -> List.of();
+        };
+    }
+
+    /// Returns the oids of the composite and row types that the table's indexes reach through
+    /// routines and operators.
+    private Set<Long> typesInIndexedRoutines(TableDescriptor table, Catalog catalog) {
+        Set<Long> types = new HashSet<>();
+        List<Reference.Target> named =
+                table.columns().stream()
+                        .filter(ColumnDescriptor::isHidden)
+                        .flatMap(column -> References.targetsOf(column.defaultSql()).stream())
+                        .toList();
+        if (named.isEmpty()) {
+            return types;
         }
+        Schema schema = catalog.schema(scope);
+        Deque<Long> pending = new ArrayDeque<>();
+        Uses.of(named, schema).stream()
+                .map(Use::object)
+                .filter(oid -> isCode(schema.object(oid)))
+                .forEach(pending::add);
         Set<Long> seen = new HashSet<>(pending);
         while (!pending.isEmpty()) {
-            Cancellation.step();
-            CatalogObject object = schema.object(pending.remove());
-            if (object instanceof RoutineDescriptor || object instanceof OperatorDescriptor) {
+            long oid = pending.remove();
+            CatalogObject object = schema.object(oid);
+            TypeDescriptor type = schema.typeOrRowType(oid);
+            if (object != null && isCode(object)) {
                 Uses.of(object, schema).stream()
                         .map(Use::object)
                         .filter(seen::add)
                         .forEach(pending::add);
-            } else if (object != null) {
-                TypeDescriptor type = schema.typeOrRowType(object.oid());
-                if (type != null && type.type().hasKnownFields()) {
-                    footprint.shared().add(Footprint.object(object.oid()));
-                    EmbeddedTypes.in(object).stream().filter(seen::add).forEach(pending::add);
-                }
+            } else if (object != null && type != null && type.type().hasKnownFields()) {
+                types.add(oid);
+                EmbeddedTypes.in(object).stream().filter(seen::add).forEach(pending::add);
             }
         }
+        return types;
+    }
+
+    private static boolean isCode(@Nullable CatalogObject object) {
+        return object instanceof RoutineDescriptor || object instanceof OperatorDescriptor;
     }
 
     /// Parses only the SQL that the other version of the descriptor lacks.

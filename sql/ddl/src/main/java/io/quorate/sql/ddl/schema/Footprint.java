@@ -43,6 +43,11 @@ record Footprint(
         return "object " + oid;
     }
 
+    /// The resource that stands for the fields of a composite or row type.
+    static String fields(long oid) {
+        return "fields " + oid;
+    }
+
     boolean conflictsWith(Footprint other) {
         return !Collections.disjoint(exclusive, other.exclusive)
                 || !Collections.disjoint(exclusive, other.shared)
