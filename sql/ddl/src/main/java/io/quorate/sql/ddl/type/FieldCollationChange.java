@@ -120,7 +120,8 @@ final class FieldCollationChange implements Recomputation.Cause {
     private boolean mayDiffer(String sql, Function<DefinitionBinder, Expr> binding) {
         Expr now = binding.apply(session.definitions());
         return !now.equals(binding.apply(session.definitionsIn(before)))
-                || TypeUsers.names(this::isAffectedRoutine, sql, Reach.TYPES, schema())
+                || (Exprs.callsRoutine(now)
+                        && TypeUsers.names(this::isAffectedRoutine, sql, Reach.TYPES, schema()))
                 || Exprs.any(now, this::passesRowToRoutine);
     }
 
