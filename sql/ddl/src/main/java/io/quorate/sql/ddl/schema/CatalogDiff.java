@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.AvailableExtension;
@@ -247,13 +248,30 @@ final class CatalogDiff {
         if (was != null && is instanceof CatalogObject now && !fieldsOf(was).equals(fieldsOf(is))) {
             footprint.exclusive().add(Footprint.fields(now.oid()));
         }
-        if (is instanceof TableDescriptor table) {
+        if (is instanceof TableDescriptor table && mayReachOtherTypes(was, table)) {
             Set<Long> types = typesInIndexedRoutines(table, after);
             if (!types.isEmpty() && was instanceof TableDescriptor old) {
                 types.removeAll(typesInIndexedRoutines(old, before));
             }
             types.forEach(oid -> footprint.shared().add(Footprint.fields(oid)));
         }
+    }
+
+    /// Whether the table's indexes have other expressions now, or a routine has changed.
+    private boolean mayReachOtherTypes(@Nullable Object was, TableDescriptor table) {
+        return !(was instanceof TableDescriptor old)
+                || !indexTargets(old).equals(indexTargets(table))
+                || !after.objects(scope)
+                        .routines()
+                        .changesSince(before.objects(scope).routines())
+                        .isEmpty();
+    }
+
+    private static List<Reference.Target> indexTargets(TableDescriptor table) {
+        return table.columns().stream()
+                .filter(ColumnDescriptor::isHidden)
+                .flatMap(column -> References.targetsOf(column.defaultSql()).stream())
+                .toList();
     }
 
     /// Returns what an index that computes with a composite or row type relies on.
@@ -273,11 +291,7 @@ final class CatalogDiff {
     /// routines and operators.
     private Set<Long> typesInIndexedRoutines(TableDescriptor table, Catalog catalog) {
         Set<Long> types = new HashSet<>();
-        List<Reference.Target> named =
-                table.columns().stream()
-                        .filter(ColumnDescriptor::isHidden)
-                        .flatMap(column -> References.targetsOf(column.defaultSql()).stream())
-                        .toList();
+        List<Reference.Target> named = indexTargets(table);
         if (named.isEmpty()) {
             return types;
         }
@@ -289,6 +303,7 @@ final class CatalogDiff {
                 .forEach(pending::add);
         Set<Long> seen = new HashSet<>(pending);
         while (!pending.isEmpty()) {
+            Cancellation.step();
             long oid = pending.remove();
             CatalogObject object = schema.object(oid);
             TypeDescriptor type = schema.typeOrRowType(oid);
@@ -297,8 +312,10 @@ final class CatalogDiff {
                         .map(Use::object)
                         .filter(seen::add)
                         .forEach(pending::add);
-            } else if (object != null && type != null && type.type().hasKnownFields()) {
-                types.add(oid);
+            } else if (object != null && type != null) {
+                if (type.type().hasKnownFields()) {
+                    types.add(oid);
+                }
                 EmbeddedTypes.in(object).stream().filter(seen::add).forEach(pending::add);
             }
         }
