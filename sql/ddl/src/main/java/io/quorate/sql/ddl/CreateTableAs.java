@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.MaterializedQuery;
-import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Name;
@@ -82,9 +81,7 @@ final class CreateTableAs {
         if (table.query() == null) {
             return "SELECT " + fill(table, query);
         }
-        StoredQuery definition = table.query().definition();
-        return "SELECT "
-                + new Backfill(session).fillFromQuery(table, () -> session.run(definition));
+        return "SELECT " + new Backfill(session).fillView(table);
     }
 
     /// The query's functions may create and drop temporary tables, but must leave the new one as it is.

@@ -299,9 +299,7 @@ public final class DdlStatements {
                 yield "ALTER COLLATION";
             }
             case ObjectStatement.RefreshMaterializedView refresh -> {
-                session.actAsOwnerOf(
-                        session.requireRelation(refresh.name()).oid(),
-                        () -> ddl.refresh(refresh, session));
+                ddl.refresh(refresh, session);
                 yield "REFRESH MATERIALIZED VIEW";
             }
             case ObjectStatement.AlterSequence alter -> {
@@ -390,7 +388,7 @@ public final class DdlStatements {
                 () ->
                         Namespaces.inCreationOrder(create.elements())
                                 .forEach(element -> authorized(element, session));
-        session.actAsOwnerOf(made.oid(), () -> session.inSchema(name, elements));
+        session.actAs(schema.ownerOf(made.oid()), () -> session.inSchema(name, elements));
     }
 
     private Databases databases(DdlStatementSession session) {

@@ -43,8 +43,7 @@ final class MaterializedViews {
                         .query(query.withPopulated(statement.withData()))
                         .build();
         if (statement.withData()) {
-
-            new Backfill(session).fillFromQuery(refreshed, () -> session.run(query.definition()));
+            new Backfill(session).fillView(refreshed);
         }
         session.changes().put(refreshed);
     }

@@ -184,7 +184,7 @@ final class SessionParts implements AutoCloseable {
                         settings,
                         claim);
         named = new NamedStatements(memory);
-        cursors = new Cursors(transactions, memory, workspaces);
+        cursors = new Cursors(transactions, session.roles(), memory, workspaces);
         transactions.completion().addListener(cursors);
         CachedPlans plans =
                 new CachedPlans(session, services.schemas(), services.planning().plans());

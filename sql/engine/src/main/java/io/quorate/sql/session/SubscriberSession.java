@@ -38,6 +38,7 @@ import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.setting.StoredSettings;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.stored.StoredCode;
 import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
@@ -238,9 +239,8 @@ public final class SubscriberSession implements AutoCloseable {
                                                     !table.hasPartitionKey(),
                                                     null))
                                     .toList();
-                    session.roles()
-                            .actAs(
-                                    triggerRole,
+                    runAs(
+ triggerRole,
                                     () ->
                                             utilities
                                                     .ddl()
@@ -361,9 +361,19 @@ public final class SubscriberSession implements AutoCloseable {
 
     private void as(long role, Runnable work) {
         sql.attend(() -> {
-            session.roles().actAs(role, work);
+            runAs(role, work);
             return role;
         });
+    }
+
+    private void runAs(long role, Runnable work) {
+        new StoredCode(session, utilities.tools().binder(), utilities.tools().planner())
+                .asSubscriber(
+                        role,
+                        () -> {
+                            work.run();
+                            return role;
+                        });
     }
 
     private void execute(String statement) {

@@ -1,6 +1,5 @@
 package io.quorate.sql.exec;
 
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.expression.PlanCompiler;
 import io.quorate.sql.exec.runtime.Evaluators;
@@ -19,11 +18,6 @@ public final class ComputedColumns {
     public ComputedColumns(List<PlanNode.GeneratedColumn> columns) {
         this.columns = List.copyOf(columns);
         this.evaluators = PlanCompiler.compileGenerated(columns);
-    }
-
-    /// Whether one of them calls a user's function.
-    public boolean callRoutine() {
-        return columns.stream().anyMatch(column -> Exprs.callsRoutine(column.value().expr()));
     }
 
     /// Sets them in a row of the table.

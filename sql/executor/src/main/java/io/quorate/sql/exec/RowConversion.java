@@ -15,7 +15,10 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,20 +37,57 @@ public final class RowConversion {
         Frame frame = Operators.frame(context, evaluators, new ConstraintChecks(null));
         return old -> {
             Cancellation.step();
-            return convert(old, frame);
+            return complete(values(old, frame), plan.generated(), frame);
         };
     }
 
-    private @Nullable Object[] convert(@Nullable Object[] old, Frame frame) {
-        TableDescriptor after = plan.after();
+    /// As [#in], for an ALTER TABLE. The new values of columns are those that the statement has
+    /// written. All other expressions are stored ones.
+    ///
+    /// @param asOwner evaluates the stored expressions of a row
+    public UnaryOperator<@Nullable Object[]> ofAlteration(
+            TableDescriptor before,
+            ExecutionContext context,
+            Function<Supplier<@Nullable Object[]>, @Nullable Object[]> asOwner) {
+        Frame frame = Operators.frame(context, evaluators, new ConstraintChecks(null));
+        List<PlanNode.GeneratedColumn> added = new ArrayList<>();
+        List<PlanNode.GeneratedColumn> stored = new ArrayList<>();
+        for (PlanNode.GeneratedColumn column : plan.generated()) {
+            int id = plan.after().columns().get(column.position()).id();
+            (column.hidden() || before.positionOf(id) >= 0 ? stored : added).add(column);
+        }
+        boolean hasStoredCode = !stored.isEmpty() || !plan.checks().isEmpty();
+        return old -> {
+            Cancellation.step();
+            @Nullable Object[] row = values(old, frame);
+            generate(row, added, frame);
+            return hasStoredCode
+                    ? asOwner.apply(() -> complete(row, stored, frame))
+                    : complete(row, stored, frame);
+        };
+    }
+
+    private @Nullable Object[] values(@Nullable Object[] old, Frame frame) {
         List<Scalar> columns = plan.columns();
         @Nullable Object[] row = new Object[columns.size()];
         for (int i = 0; i < row.length; i++) {
             row[i] = frame.evaluate(columns.get(i), old);
         }
-        for (PlanNode.GeneratedColumn column : plan.generated()) {
+        return row;
+    }
+
+    private static void generate(
+            @Nullable Object[] row, List<PlanNode.GeneratedColumn> columns, Frame frame) {
+        for (PlanNode.GeneratedColumn column : columns) {
             row[column.position()] = frame.evaluate(column.value(), row);
         }
+    }
+
+    /// Sets generated columns in a new row, and checks its constraints.
+    private @Nullable Object[] complete(
+            @Nullable Object[] row, List<PlanNode.GeneratedColumn> generated, Frame frame) {
+        TableDescriptor after = plan.after();
+        generate(row, generated, frame);
         for (int i = 0; i < row.length; i++) {
             ColumnDescriptor column = after.columns().get(i);
             if (row[i] == null && column.notNull()) {

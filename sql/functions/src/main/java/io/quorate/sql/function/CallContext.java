@@ -96,6 +96,11 @@ public interface CallContext {
     /// Runs a user's routine, as [Implementation#call] does a built-in one.
     @Nullable Object callRoutine(int oid, Signature signature, @Nullable Object[] arguments);
 
+    /// Runs the checks of a domain. Maintenance may run them as another role than the current one.
+    default void checkDomain(String schema, String name, Runnable checks) {
+        checks.run();
+    }
+
     /// Throws 42501 unless the session's role may execute this function of an extension. Work
     /// without a session, such as constant folding, has no role to check.
     default void requireExecute(int oid) {}

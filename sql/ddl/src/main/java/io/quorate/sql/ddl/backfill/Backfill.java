@@ -132,12 +132,11 @@ public final class Backfill {
     /// @param table has the index, or one over the same expressions
     public void index(TableDescriptor table, IndexDescriptor index) {
         RowMapping mapping = mappingOf(table, index);
-        runExclusive(
-                changes.transaction(),
-                mapping,
+        Supplier<@Nullable BuildPlan> plan =
                 () ->
                         BuildPlan.ofIndexes(
-                                mapping.target().table(), session.generatedColumns(table)));
+                                mapping.target().table(), session.generatedColumns(table));
+        session.actAsOwnerOf(table.oid(), () -> runExclusive(changes.transaction(), mapping, plan));
         // With a kept snapshot the entries are uncommitted, and are partitioned in the background
         // later.
         if (index.offers(Capability.NEAREST_SEARCH)
@@ -220,7 +219,15 @@ public final class Backfill {
         }
     }
 
-    /// The same for rows that another transaction reads.
+    /// As [#fillFromQuery], for a materialized view, whose query runs as its owner.
+    public long fillView(TableDescriptor view) {
+        long[] rows = new long[1];
+        session.actAsOwnerOf(
+                view.oid(), () -> rows[0] = fillFromQuery(view, () -> session.rowsOf(view)));
+        return rows[0];
+    }
+
+    /// As [#fillFromQuery], for rows that another transaction reads.
     public long fill(TableDescriptor table, Supplier<@Nullable Object @Nullable []> source) {
         return fill(table, source, session.hiddenColumns(table), 0);
     }

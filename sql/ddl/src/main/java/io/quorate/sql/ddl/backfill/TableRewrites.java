@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.DdlSession.Author;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.backfill.BuildPlan;
 import io.quorate.sql.exec.backfill.RowMapping;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the rows of a table anew, with all index entries, under a number that nobody reads before the
@@ -32,7 +34,16 @@ public final class TableRewrites {
             TableDescriptor after,
             Map<Integer, Expression> using,
             DdlSession session) {
-        rewrite(before, after, using, session.writerId(), session);
+        rewrite(before, after, using, Author.OWNER, session.writerId(), session);
+    }
+
+    /// As [#rewrite], for an ALTER TABLE that has [written][Author#CALLER] the new values.
+    public static void alter(
+            TableDescriptor before,
+            TableDescriptor after,
+            Map<Integer, Expression> using,
+            DdlSession session) {
+        rewrite(before, after, using, Author.CALLER, session.writerId(), session);
     }
 
     /// As [#rewrite], for a change of the primary index alone. The rows keep their values and their `xmin`.
@@ -40,18 +51,19 @@ public final class TableRewrites {
         // Asking for the id makes the xmin of the transaction's own rows final, before they are
         // copied.
         var _ = session.writerId();
-        rewrite(before, after, Map.of(), RowMapping.SAME_WRITER, session);
+        rewrite(before, after, Map.of(), Author.OWNER, RowMapping.SAME_WRITER, session);
     }
 
     private static void rewrite(
             TableDescriptor before,
             TableDescriptor after,
             Map<Integer, Expression> using,
+            Author author,
             long writer,
             DdlSession session) {
         SchemaTransaction changes = session.changes();
         TableDescriptor moved = withoutMissingValues(after).withStorage(changes.newId());
-        load(changes.transaction(), before, moved, using, writer, session);
+        load(changes.transaction(), before, moved, using, author, writer, session);
         changes.put(moved.withStatistics(keptStatistics(before, after, using)));
         changes.storageChanges()
                 .noteTransformed(
@@ -80,19 +92,20 @@ public final class TableRewrites {
         SchemaTransaction changes = session.changes();
         TableDescriptor moved = withoutMissingValues(table).withStorage(changes.newId());
         Consumer<@Nullable Object[]> hiddenColumns = session.hiddenColumns(moved);
-        new Backfill(session)
-                .runExclusive(
-                        changes.transaction(),
-                        RowMapping.ofRewrite(
-                                table,
-                                moved,
-                                row -> {
-                                    change.accept(row);
-                                    hiddenColumns.accept(row);
-                                    return row;
-                                },
-                                session.writerId()),
-                        () -> null);
+        RowMapping mapping =
+                RowMapping.ofRewrite(
+                        table,
+                        moved,
+                        row -> {
+                            change.accept(row);
+                            hiddenColumns.accept(row);
+                            return row;
+                        },
+                        session.writerId());
+        Backfill backfill = new Backfill(session);
+        session.actAsOwnerOf(
+                table.oid(),
+                () -> backfill.runExclusive(changes.transaction(), mapping, () -> null));
         changes.put(moved.withStatistics(null));
     }
 
@@ -108,7 +121,7 @@ public final class TableRewrites {
         SchemaTransaction changes = session.changes();
         changes.empty(withoutMissingValues(table), changes.newId());
         TableDescriptor emptied = Check.present(changes.known().table(table.oid()), "it is locked");
-        load(source, older, emptied, using, session.writerId(), session);
+        load(source, older, emptied, using, Author.OWNER, session.writerId(), session);
         changes.put(emptied.withStatistics(older.statistics()));
     }
 
@@ -123,18 +136,24 @@ public final class TableRewrites {
             TableDescriptor from,
             TableDescriptor to,
             Map<Integer, Expression> using,
+            Author author,
             long writer,
             DdlSession session) {
-        new Backfill(session)
-                .runExclusive(
-                        source,
-                        RowMapping.ofRewrite(from, to, session.conversion(from, to, using), writer),
-                        () ->
-                                new BuildPlan(
-                                        from,
-                                        session.conversionPlan(from, to, using),
-                                        true,
-                                        writer));
+        Backfill backfill = new Backfill(session);
+        RowMapping mapping =
+                RowMapping.ofRewrite(from, to, session.conversion(from, to, using, author), writer);
+        Supplier<@Nullable BuildPlan> plan =
+                () ->
+                        new BuildPlan(
+                                from,
+                                session.conversionPlan(from, to, using, author),
+                                true,
+                                writer);
+        Runnable build = () -> backfill.runExclusive(source, mapping, plan);
+        switch (author) {
+            case OWNER -> session.actAsOwnerOf(to.oid(), build);
+            case CALLER -> build.run();
+        }
         to.exclusions().forEach(index -> Backfill.checkExclusion(to, index, session));
         for (IndexDescriptor index : to.secondary()) {
             // The index of a deferrable constraint takes duplicates. A unique copy finds them, and

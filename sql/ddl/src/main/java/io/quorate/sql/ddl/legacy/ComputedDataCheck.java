@@ -118,7 +118,7 @@ final class ComputedDataCheck {
             IndexDescriptor index, Predicate<ColumnDescriptor> isComputed, Remedies remedies) {
         UniqueKeySql key = UniqueKeySql.of(table, index, isComputed, remedies::storedValueOf);
         Query query = (Query) Parser.parseStatement(key.duplicatesIn(remedies.rows()) + " LIMIT 1");
-        return session.firstRow(query) != null;
+        return session.firstRow(table.oid(), query) != null;
     }
 
     /// Describes a stored column that differs, after the duplicates that its update would fail on.

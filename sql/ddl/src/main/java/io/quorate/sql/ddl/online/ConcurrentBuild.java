@@ -5,8 +5,9 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
@@ -117,7 +118,13 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
                         readsRecords ? List.of() : session.generatedColumns(table));
         rows = new IndexedRows(mapping, index, backfill);
         repair = new EntryRepair(schemas, rows);
-        callsRoutine = !readsRecords && Uses.callRoutine(table, session.changes().known());
+        callsRoutine =
+                plan.conversion().generated().stream()
+                        .anyMatch(column -> mayCallRoutine(column.value().expr()));
+    }
+
+    private static boolean mayCallRoutine(Expr value) {
+        return Exprs.callsRoutine(value) || Exprs.any(value, Expr.DomainValue.class::isInstance);
     }
 
     /// Adds the missing entries, from the stored checkpoint on. Throws UNIQUE_VIOLATION for a duplicate.
@@ -186,7 +193,7 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
                 throw SchemaPin.schemaChanged();
             }
             hasRun[0] = true;
-            work.run();
+            session.actAsOwnerOf(mapping.target().table().oid(), work);
             return true;
         });
     }

@@ -206,7 +206,7 @@ final class IndexJob {
             return 0;
         }
         @Nullable Object[] row =
-                session.firstRow(Statements.countRows(Relations.ownRows(table, null)));
+                session.firstRow(table.oid(), Statements.countRows(Relations.ownRows(table, null)));
         return row != null && row[0] instanceof Long count ? count : 0;
     }
 

@@ -13,7 +13,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
-import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.backfill.Builds;
@@ -35,6 +34,15 @@ import org.jspecify.annotations.Nullable;
 
 /// What a schema change needs of the session that runs it.
 public interface DdlSession {
+    /// Who has written the new values of columns in a conversion, and so the role that computes them.
+    enum Author {
+        /// They follow from the table's definition.
+        OWNER,
+
+        /// They are the USING clauses, casts and new columns of the running ALTER TABLE.
+        CALLER
+    }
+
     /// The schema changes of the session's transaction.
     SchemaTransaction changes();
 
@@ -92,15 +100,28 @@ public interface DdlSession {
     /// Throws 42804 where the default of a column has no way into its new type.
     void checkDefault(ColumnDescriptor old, ColumnDescriptor column);
 
-    /// Makes rows of `after` out of those of `before`; throws what breaks a constraint.
+    /// Makes rows of `after` out of those of `before`; throws what breaks a constraint. The stored
+    /// expressions run as in [#actAsOwnerOf].
     ///
     /// @param using as in [io.quorate.sql.ddl.backfill.TableRewrites#rewrite]
     UnaryOperator<@Nullable Object[]> conversion(
-            TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using);
+            TableDescriptor before,
+            TableDescriptor after,
+            Map<Integer, Expression> using,
+            Author author);
 
-    /// The expressions of [#conversion].
+    /// A conversion in which everything runs as the table's owner.
+    default UnaryOperator<@Nullable Object[]> conversion(
+            TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using) {
+        return conversion(before, after, using, Author.OWNER);
+    }
+
+    /// The expressions of a conversion, for the tasks that need no session to evaluate them.
     ConversionPlan conversionPlan(
-            TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using);
+            TableDescriptor before,
+            TableDescriptor after,
+            Map<Integer, Expression> using,
+            Author author);
 
     /// The expressions of the table's generated and hidden columns.
     List<PlanNode.GeneratedColumn> generatedColumns(TableDescriptor table);
@@ -119,13 +140,13 @@ public interface DdlSession {
     /// The transaction's `xid` for the rows of a rewrite.
     long writerId();
 
-    /// Runs work with another role's privileges.
+    /// Runs the statements of CREATE SCHEMA or of an extension's script with another role's privileges.
     void actAs(long role, Runnable work);
 
-    /// Runs work with the privileges of an object's [effective owner][Principal#effectiveOwnerOf].
-    default void actAsOwnerOf(long object, Runnable work) {
-        actAs(principal().effectiveOwnerOf(object, changes().known()), work);
-    }
+    /// Runs work as the recorded owner of a relation or domain, in a security-restricted operation.
+    /// The work must not end the transaction. The evaluators of this interface do so for each row by
+    /// themselves, which costs less inside such work.
+    void actAsOwnerOf(long object, Runnable work);
 
     /// Throws UNDEFINED_OBJECT.
     String setting(String name);
@@ -137,17 +158,21 @@ public interface DdlSession {
     /// random number.
     boolean readsSession(Runnable work);
 
-    /// Sets the hidden columns of the table's rows.
+    /// Sets the hidden columns of the table's rows, as in [#actAsOwnerOf].
     Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table);
 
-    /// The first row of a query against the schema as changed so far; null where there is none.
-    @Nullable Object @Nullable [] firstRow(Query query);
+    /// The first row of a query against the schema as changed so far; null where there is none. The
+    /// query needs no privileges, and its functions run as in [#actAsOwnerOf].
+    @Nullable Object @Nullable [] firstRow(long object, Query query);
 
-    /// Begins such a query.
+    /// As [#firstRow], with the session's role, for a constraint that the running statement adds.
+    @Nullable Object @Nullable [] firstRowAsCaller(Query query);
+
+    /// Begins a query that only reads columns, and needs no privileges.
     Execution rows(Query query);
 
-    /// Begins a stored query over the schema as changed so far.
-    Execution run(StoredQuery query);
+    /// Begins the query of a materialized view. It has to be started and read inside [#actAsOwnerOf].
+    Execution rowsOf(TableDescriptor view);
 
     /// As [#definitions()], with another search path.
     DefinitionBinder definitions(List<String> searchPath);

@@ -102,7 +102,7 @@ public final class ColumnChanges {
                                 : Expressions.isNull(value));
         if (!column.notNull()
                 && !isProvedNotNull(column, table)
-                && session.firstRow(nulls) != null) {
+                && session.firstRow(table.oid(), nulls) != null) {
             throw RowConversion.hasNull(table, column);
         }
     }

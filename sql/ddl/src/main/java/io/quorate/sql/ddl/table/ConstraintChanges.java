@@ -31,7 +31,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// ALTER TABLE … ADD, VALIDATE, DROP and RENAME CONSTRAINT.
 public final class ConstraintChanges {
@@ -142,7 +144,7 @@ public final class ConstraintChanges {
         for (CheckDescriptor check : builder.buildChecks(table)) {
             refuseTaken(table, check.name());
             if (validates && check.isEnforced()) {
-                validate(check, table, session);
+                validate(check, table, session::firstRowAsCaller);
             }
             checks.add(check.withValidated(validates));
         }
@@ -204,13 +206,20 @@ public final class ConstraintChanges {
         }
     }
 
-    /// 23514 if a row of the table itself violates the check.
+    /// Throws 23514 if a row of the table itself violates a stored check, which runs as the table's owner.
     public static void validate(CheckDescriptor check, TableDescriptor table, DdlSession session) {
+        validate(check, table, query -> session.firstRow(table.oid(), query));
+    }
+
+    private static void validate(
+            CheckDescriptor check,
+            TableDescriptor table,
+            Function<Query, @Nullable Object @Nullable []> firstRow) {
         Query violations =
                 Statements.anyRow(
                         Relations.ownRows(table, null),
                         Expressions.not(Parser.parseExpression(check.expressionSql())));
-        if (session.firstRow(violations) != null) {
+        if (firstRow.apply(violations) != null) {
             throw RowConversion.isViolated(table, check.name());
         }
     }

@@ -341,7 +341,8 @@ public final class ForeignKeys {
             return;
         }
         @Nullable Object[] orphan =
-                session.firstRow(orphans(key, table, referenced, session.changes().known()));
+                session.firstRow(
+                        table.oid(), orphans(key, table, referenced, session.changes().known()));
         if (orphan == null) {
             return;
         }
@@ -455,6 +456,7 @@ public final class ForeignKeys {
                 matches(key, reference.table(), referenced, session.changes().known());
         @Nullable Object[] row =
                 session.firstRow(
+                        reference.table().oid(),
                         Statements.anyRow(
                                 columns,
                                 Statements.innerJoin(

@@ -304,6 +304,7 @@ public final class IndexChanges {
         }
         @Nullable Object[] values =
                 session.firstRow(
+                        table.oid(),
                         Statements.anyDuplicate(
                                 Relations.ownRows(table, null), names, index.nullsNotDistinct()));
         if (values != null) {

@@ -24,6 +24,7 @@ import io.quorate.sql.ddl.resolve.IdBlock;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.DdlSession.Author;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
@@ -293,11 +294,12 @@ public final class TableChanges {
             return;
         }
         if (column.isGenerated() || column.domain() != 0 || session.isVolatile(column)) {
-            TableRewrites.rewrite(before, after, Map.of(), session);
+            TableRewrites.alter(before, after, Map.of(), session);
             return;
         }
         int position = after.positionOf(column.id());
-        Object value = session.conversion(before, after, Map.of()).apply(first)[position];
+        Object value =
+                session.conversion(before, after, Map.of(), Author.CALLER).apply(first)[position];
         List<ColumnDescriptor> columns = new ArrayList<>(after.columns());
         columns.set(position, column.withMissing(encoded(column, value)));
         session.changes().put(after.withColumns(columns, after.nextColumnId()));

@@ -23,6 +23,7 @@ import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.DdlSession.Author;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.AlterAction.AlterType;
@@ -92,7 +93,7 @@ final class TypeChanges {
                             ? using.remove(old.id())
                             : using.put(old.id(), action.using());
             if (superseded != null) {
-                session.conversion(original, before, Map.of(old.id(), superseded));
+                session.conversion(original, before, Map.of(old.id(), superseded), Author.CALLER);
             }
         }
         TableDescriptor after =
@@ -109,7 +110,7 @@ final class TypeChanges {
         // Dropping a column or a key leaves the original rows where they were.
         TableDescriptor source = using.isEmpty() ? before : original;
         // Judges the casts and the CHECKs, also where no row is to be written.
-        session.conversion(source, after, using);
+        session.conversion(source, after, using, Author.CALLER);
         for (AlterType action : actions) {
             ColumnDescriptor old = columnOf(before, action);
             if (old.defaultSql() != null && !old.isGenerated() && old.identity() == Identity.NONE) {
@@ -130,7 +131,7 @@ final class TypeChanges {
             }
             return false;
         }
-        TableRewrites.rewrite(source, after, using, session);
+        TableRewrites.alter(source, after, using, session);
         return true;
     }
 

@@ -143,7 +143,7 @@ public final class DomainChanges {
             for (ColumnDescriptor column : table.columns()) {
                 boolean breaks =
                         isOf(column, domain, session.changes().known())
-                                && session.firstRow(
+                                && session.firstRowAsCaller(
                                                 Statements.anyRow(
                                                         Relations.ownRows(table, null),
                                                         condition.apply(column)))
@@ -217,15 +217,15 @@ public final class DomainChanges {
             if (check.validated() || !check.name().equals(name.text())) {
                 return check;
             }
-            validate(check.expressionSql(), domain, session);
+            revalidate(check.expressionSql(), domain, session);
             return check.withValidated(true);
         });
         return domain.withChecks(checks);
     }
 
-    /// Validates one of the domain's checks again. It runs as the domain's owner, who has chosen
-    /// its routines.
-    static void revalidate(String sql, DomainType domain, DdlSession session) {
+    /// Validates a stored check of the domain. It runs as the domain's owner, who has chosen its
+    /// routines, and is given only the values of the domain from other roles' tables.
+    public static void revalidate(String sql, DomainType domain, DdlSession session) {
         session.changes().lock(DdlLock.ALTER, usersOf(domain, session.changes().known()));
         session.actAsOwnerOf(domain.oid(), () -> validate(sql, domain, session));
     }

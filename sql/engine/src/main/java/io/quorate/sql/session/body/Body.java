@@ -590,6 +590,10 @@ final class Body implements BodyRunner {
         BodyRules.requireAllowed(statement);
         requireWrites(() -> BodyRules.commandOf(statement));
         Statement tree = statement.tree();
+        String action = BodyRules.actionOnSession(tree);
+        if (action != null) {
+            session.roles().requireUnrestricted(action);
+        }
         if (runner.refusesSchemaChange()
                 && (StatementKinds.changesSchema(tree)
                         || tree instanceof UtilityStatement.Rebuild)) {

@@ -3,14 +3,17 @@ package io.quorate.sql.session.body;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.parse.ast.kind.Persistence;
 import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.transaction.SessionTransaction;
@@ -18,6 +21,7 @@ import io.quorate.txn.api.Isolation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Which statements a routine may run, and which errors it may handle.
 public final class BodyRules {
@@ -61,6 +65,38 @@ public final class BodyRules {
                     throw notInFunction("DISCARD ALL");
             default -> {}
         }
+    }
+
+    /// Names what a statement does to the session beyond the call of its routine, for
+    /// [io.quorate.sql.session.setting.SessionRoles#requireUnrestricted]. Returns null if it does
+    /// nothing of the kind.
+    static @Nullable String actionOnSession(Statement statement) {
+        return switch (statement) {
+            case UtilityStatement.Prepare _ -> "execute PREPARE";
+            case UtilityStatement.Deallocate _ -> "execute DEALLOCATE";
+            case UtilityStatement.Execute _ -> "execute EXECUTE";
+            case UtilityStatement.Explain explain -> actionOnSession(explain.statement());
+            case UtilityStatement.CloseCursor close when close.name() == null -> "execute CLOSE";
+            case UtilityStatement.DeclareCursor cursor when cursor.hold() ->
+                    "create a cursor WITH HOLD";
+            case SessionStatement.Listen _ -> "execute LISTEN";
+            case SessionStatement.Unlisten _ -> "execute UNLISTEN";
+            case SessionStatement.Discard _ -> "execute DISCARD";
+            case TableStatement.CreateTable create ->
+                    creation(create.persistence(), create.name());
+            case TableStatement.CreateTableAs create ->
+                    create.source() instanceof UtilityStatement.Execute execute
+                            ? actionOnSession(execute)
+                            : creation(create.persistence(), create.name());
+            default -> null;
+        };
+    }
+
+    private static @Nullable String creation(Persistence persistence, QualifiedName name) {
+        return persistence == Persistence.TEMPORARY
+                        || name.qualifier().stream().anyMatch(Schema::isTemporary)
+                ? "create temporary table"
+                : null;
     }
 
     private static QuorateException notInFunction(String command) {

@@ -7,13 +7,13 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
-import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.integrity.TableCheck;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.stored.StoredCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -46,15 +46,19 @@ public record TableChecker(
                         schema,
                         session.format(),
                         table -> binder.partitionsOf(table, names));
+        StoredCode storedCode = new StoredCode(session, binder, planner);
         context.transaction().setReadsCopies(false);
         try {
             for (TableDescriptor table : tables.apply(schema)) {
-                RowConversion revalidation =
-                        new RowConversion(planner.conversion(binder.revalidation(table, names)));
-                // The functions that the table's owner chose run with the owner's privileges.
-                long owner = session.principal().effectiveOwnerOf(table.oid(), schema);
-                session.roles()
-                        .actAs(owner, () -> task.run(check, table, revalidation.in(execution)));
+                UnaryOperator<@Nullable Object[]> revalidation =
+                        storedCode.revalidation(table, schema, execution);
+                storedCode.asOwnerOf(
+                        table.oid(),
+                        schema,
+                        () -> {
+                            task.run(check, table, revalidation);
+                            return table;
+                        });
             }
         } finally {
             context.transaction().setReadsCopies(true);

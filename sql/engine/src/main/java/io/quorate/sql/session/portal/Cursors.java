@@ -17,6 +17,8 @@ import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementKinds;
 import io.quorate.sql.session.service.Workspaces;
+import io.quorate.sql.session.setting.RestrictedOperation;
+import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.session.transaction.SessionTransaction;
@@ -46,7 +48,11 @@ public final class Cursors implements PortalOwner, TransactionListener {
     private final SessionMemory memory;
     private final Workspaces workspaces;
     private final RowMoves moves;
+    private final SessionRoles roles;
     private final NavigableMap<String, Entry> open = new TreeMap<>();
+
+    /// The restricted operations that have opened cursors, by the cursor's name.
+    private final Map<String, RestrictedOperation> openers = new TreeMap<>();
 
     private enum Lifetime {
         TRANSACTION,
@@ -60,7 +66,12 @@ public final class Cursors implements PortalOwner, TransactionListener {
     /// @param bytes of its statement and parameters
     private record Charge(Reservation memory, long bytes) {}
 
-    public Cursors(SessionTransaction transactions, SessionMemory memory, Workspaces workspaces) {
+    public Cursors(
+            SessionTransaction transactions,
+            SessionRoles roles,
+            SessionMemory memory,
+            Workspaces workspaces) {
+        this.roles = roles;
         active = transactions.active();
         block = transactions.block();
         clock = transactions.clock();
@@ -93,6 +104,12 @@ public final class Cursors implements PortalOwner, TransactionListener {
         InternalTransaction transaction = active.current();
         if (portal instanceof DeclaredCursor cursor && transaction != null) {
             cursor.watchMoves(transaction);
+        }
+        RestrictedOperation operation = roles.restriction();
+        if (operation != null && operation.guardsSession()) {
+            operation.onEnd(
+                    () -> closeIf(entry -> openers.get(entry.portal().name()) == operation));
+            openers.put(portal.name(), operation);
         }
     }
 
@@ -153,12 +170,15 @@ public final class Cursors implements PortalOwner, TransactionListener {
         return cursor != null && cursor.isBinary();
     }
 
-    /// 34000 where there is none.
+    /// 34000 where there is none, and 42501 for one that a restricted operation has not opened itself.
     public NamedPortal require(String name) {
         NamedPortal portal = find(name);
         if (portal == null) {
             throw new QuorateException(
                     ErrorCode.INVALID_CURSOR_NAME, "cursor \"" + name + "\" does not exist");
+        }
+        if (openers.get(name) != roles.restriction()) {
+            roles.requireUnrestricted("use cursor \"" + name + "\"");
         }
         return portal;
     }
@@ -291,6 +311,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
 
     @Override
     public void closed(String name) {
+        openers.remove(name);
         Entry gone = open.remove(name);
         if (gone != null) {
             gone.charge().memory().release();

@@ -285,7 +285,7 @@ public final class SessionRoutines {
         Trace trace = Trace.current();
         trace.openSpan(env);
         try {
-            return routine.attributes().isSecurityDefiner()
+            return routine.attributes().isSecurityDefiner() || isDistrusted(routine, schema)
                     ? session.roles()
                             .asDefiner(
                                     definerOf(routine, schema), () -> withSettings(settings, call))
@@ -293,6 +293,11 @@ public final class SessionRoutines {
         } finally {
             trace.closeSpan(env, "routine", routine.name());
         }
+    }
+
+    private boolean isDistrusted(RoutineDescriptor routine, Schema schema) {
+        SessionRoles roles = session.roles();
+        return roles.hasForeignCaller() && roles.distrusts(Acls.owner(schema, routine.oid()));
     }
 
     /// AS OF SYSTEM TIME must not lend a role's privileges through a routine that no longer does.

@@ -28,6 +28,7 @@ import io.quorate.sql.plan.SearchEffort;
 import io.quorate.sql.session.locking.AdvisoryLocks;
 import io.quorate.sql.session.routine.RedundantUpdates;
 import io.quorate.sql.session.routine.TsVectorTrigger;
+import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
@@ -79,6 +80,28 @@ record StatementCalls(
     public @Nullable Object callRoutine(
             int oid, Signature signature, @Nullable Object[] arguments) {
         return functions.routines().call(this, schema, oid, signature, arguments);
+    }
+
+    @Override
+    public void checkDomain(String namespace, String name, Runnable checks) {
+        SessionRoles roles = session().roles();
+        if (roles.hasForeignCaller()
+                && schema.findType(namespace, name, List.of())
+                        instanceof TypeDescriptor.DomainType domain) {
+            for (TypeDescriptor.DomainType each : domain.chain(schema)) {
+                if (roles.distrusts(schema.ownerOf(each.oid()))) {
+                    roles.asOwnerOf(
+                            schema,
+                            each.oid(),
+                            () -> {
+                                checks.run();
+                                return each;
+                            });
+                    return;
+                }
+            }
+        }
+        checks.run();
     }
 
     @Override

@@ -70,7 +70,8 @@ public final class DerivedSettings {
             Set<PlannerRule> disabledRules) {}
 
     /// The schemas of `search_path` that exist in a schema.
-    private record Path(Read of, Schema schema, Principal role, List<String> existing) {}
+    private record Path(
+            Read of, Schema schema, Principal role, boolean hasTemporary, List<String> existing) {}
 
     /// The last format, and what it was made of.
     ///
@@ -93,8 +94,16 @@ public final class DerivedSettings {
         Principal role = roles.principal();
         Read now = read();
         Path last = path;
-        if (last == null || last.of() != now || last.schema() != schema || last.role() != role) {
-            last = new Path(now, schema, role, SearchPath.resolve(now.searchPath(), role, schema));
+        // The temporary objects of a foreign caller must not stand in for those of the owner.
+        boolean hasTemporary = !roles.hasForeignCaller();
+        if (last == null
+                || last.of() != now
+                || last.schema() != schema
+                || last.role() != role
+                || last.hasTemporary() != hasTemporary) {
+            List<String> existing =
+                    SearchPath.resolve(now.searchPath(), role, schema, hasTemporary);
+            last = new Path(now, schema, role, hasTemporary, existing);
             path = last;
         }
         return last.existing();

@@ -25,11 +25,12 @@ public final class SearchPath {
     /// The listed schemas that exist and that the role may use, each once. The temporary schema comes first unless it is listed.
     ///
     /// @param role also what `"$user"` stands for
-    static List<String> resolve(String value, Principal role, Schema schema) {
+    /// @param hasTemporary false to leave the temporary schema out
+    static List<String> resolve(String value, Principal role, Schema schema, boolean hasTemporary) {
         String user = RoleDirectory.name(role.schema(), role.oid());
         List<String> names = split(value).stream().map(each -> nameOf(each, schema)).toList();
         Set<String> path = new LinkedHashSet<>();
-        String temporary = schema.temporaryNamespace();
+        String temporary = hasTemporary ? schema.temporaryNamespace() : null;
         if (temporary != null && !names.contains(Schema.TEMPORARY)) {
             path.add(temporary);
         }
@@ -37,7 +38,9 @@ public final class SearchPath {
             String name = listed.equals("$user") ? user : listed;
             if (name.equals(Schema.TEMPORARY) && temporary != null) {
                 path.add(temporary);
-            } else if (schema.hasNamespace(name) && role.hasOnSchema(Right.USAGE, name)) {
+            } else if ((hasTemporary || !Schema.isTemporary(name))
+                    && schema.hasNamespace(name)
+                    && role.hasOnSchema(Right.USAGE, name)) {
                 path.add(name);
             }
         }

@@ -22,6 +22,8 @@ public final class SessionRoles {
     static final String ROLE = "role";
     static final String NONE = "none";
 
+    private static final String SAFE_SEARCH_PATH = "pg_catalog, pg_temp";
+
     private final Settings settings;
     private final Supplier<Schema> newest;
     private final long authenticated;
@@ -38,6 +40,12 @@ public final class SessionRoles {
 
     /// How many calls of [#asDefiner] are open.
     private int definers;
+
+    /// The innermost call of [#restricted].
+    private @Nullable RestrictedOperation restriction;
+
+    /// The owner of the last restricted operation, since a scan may begin one for each row.
+    private @Nullable Principal lastOwner;
 
     /// @param newest the session's database with the newest privileges, whatever its transaction's snapshot
     public SessionRoles(Settings settings, Supplier<Schema> newest, RoleDescriptor login) {
@@ -81,8 +89,8 @@ public final class SessionRoles {
         return nameOr(sessionUser(), settings.require(USER));
     }
 
-    /// Runs another role's definition with that role's privileges. It cannot change the role, and the settings that
-    /// it changes are restored.
+    /// Runs statements of the session's own with another role's privileges, and restores the settings
+    /// that they change.
     public void actAs(long role, Runnable work) {
         Long before = substitute;
         Settings.Mark mark = settings.mark();
@@ -95,6 +103,85 @@ public final class SessionRoles {
             current = null;
             settings.rollbackTo(mark);
         }
+    }
+
+    /// Runs an owner's stored code as a [RestrictedOperation], and restores the settings that it
+    /// changes.
+    public <T extends @Nullable Object> T restricted(long owner, Supplier<T> work) {
+        Principal caller = principal();
+        Long before = substitute;
+        RestrictedOperation outer = restriction;
+        RestrictedOperation operation =
+                new RestrictedOperation(owner, caller, authenticated, outer);
+        Settings.Mark mark = settings.mark();
+        restriction = operation;
+        try {
+            if (caller.oid() != owner) {
+                switchTo(owner, lastOwner);
+                lastOwner = current;
+            }
+            substitute = owner;
+            return caller.hasPrivilegesOf(owner)
+                    ? work.get()
+                    : settings.during("search_path", SAFE_SEARCH_PATH, work);
+        } finally {
+            restriction = outer;
+            settings.rollbackTo(mark);
+            if (caller.oid() != owner) {
+                switchTo(before, caller);
+            }
+            substitute = before;
+            operation.end();
+        }
+    }
+
+    /// @param known is used again if it still describes the role
+    private void switchTo(@Nullable Long role, @Nullable Principal known) {
+        substitute = role;
+        current = known;
+        settings.noteRoleChange();
+        principal();
+    }
+
+    public @Nullable RestrictedOperation restriction() {
+        return restriction;
+    }
+
+    /// Whether a restricted operation of an owner runs, and has that owner's privileges now.
+    public boolean isRestrictedTo(long owner) {
+        return restriction != null
+                && restriction.owner() == owner
+                && substitute != null
+                && substitute == owner;
+    }
+
+    /// Whether the running code [is kept from the session][RestrictedOperation#guardsSession].
+    public boolean guardsSession() {
+        return restriction != null && restriction.guardsSession();
+    }
+
+    /// Throws 42501 if the running code is kept from the session.
+    ///
+    /// @param action completes "cannot …"
+    public void requireUnrestricted(String action) {
+        if (guardsSession()) {
+            throw restrictedRefusal(action);
+        }
+    }
+
+    private static QuorateException restrictedRefusal(String action) {
+        return Principal.refusal("cannot " + action + " within security-restricted operation");
+    }
+
+    /// Whether stored code runs for a caller that lacks the privileges of its owner.
+    public boolean hasForeignCaller() {
+        return restriction != null && restriction.hasForeignCaller();
+    }
+
+    /// Whether the routines and domains of a role have to run as that role, because a foreign caller
+    /// could have put any code into them.
+    public boolean distrusts(long role) {
+        return restriction != null && restriction.distrusts(role);
     }
 
     /// Runs a SECURITY DEFINER routine with its owner's privileges. Unlike in [#actAs], the settings that it changes stay.
@@ -127,12 +214,9 @@ public final class SessionRoles {
 
     /// As [Settings#during], for a [role setting][#isRoleSetting]. It is the caller who must be allowed to choose the role.
     public <T extends @Nullable Object> T during(String setting, String name, Supplier<T> work) {
-        refuseInDefiner(setting);
+        refuseRoleChange(setting);
         if (substitute != null) {
-            throw Principal.refusal(
-                    "cannot set parameter \""
-                            + setting
-                            + "\" within security-restricted operation");
+            throw restrictedRefusal("set parameter \"" + setting + "\"");
         }
         try {
             return setting.equals(ROLE)
@@ -174,10 +258,13 @@ public final class SessionRoles {
         return Principal.of(newest.get(), sessionUser()).maySetRole(role.oid());
     }
 
-    private void refuseInDefiner(String setting) {
+    private void refuseRoleChange(String setting) {
         if (definers > 0) {
             throw Principal.refusal(
                     "cannot set parameter \"" + setting + "\" within security-definer function");
+        }
+        if (restriction != null) {
+            throw restrictedRefusal("set parameter \"" + setting + "\"");
         }
     }
 
@@ -196,7 +283,7 @@ public final class SessionRoles {
     }
 
     private String acceptUser(String name) {
-        refuseInDefiner(USER);
+        refuseRoleChange(USER);
         RoleDescriptor user = find(name);
         if (!maySetUser(user)) {
             throw Principal.refusal(
@@ -208,7 +295,7 @@ public final class SessionRoles {
     }
 
     private String acceptRole(String name) {
-        refuseInDefiner(ROLE);
+        refuseRoleChange(ROLE);
         if (!name.equals(NONE)) {
             RoleDescriptor role = find(name);
             if (!maySetRole(role)) {

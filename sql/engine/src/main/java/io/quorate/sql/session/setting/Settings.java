@@ -722,6 +722,11 @@ public final class Settings {
         return isOfNode ? "postmaster" : "internal";
     }
 
+    /// Outdates the cached values that depend on the role.
+    void noteRoleChange() {
+        version++;
+    }
+
     /// Grows with every change, so that derived values can be cached.
     long version() {
         return version;

@@ -30,6 +30,10 @@ final class ConstraintModes {
     }
 
     void set(SetConstraints set) {
+        // They would fire as the owner of the running code.
+        if (checks.refusesTriggers() && checks.hasTriggers()) {
+            session.roles().requireUnrestricted("fire deferred trigger");
+        }
         if (set.names().isEmpty()) {
             checks.setAll(set.deferred());
         } else {

@@ -23,9 +23,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
-import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
-import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.ddl.DdlStatementSession;
@@ -36,9 +34,7 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.Execution;
-import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
@@ -67,6 +63,7 @@ import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.stored.StoredCode;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
@@ -94,6 +91,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     private final Activity activity;
     private final SettingStatements settings;
     private final StatementContext parent;
+    private final StoredCode storedCode;
 
     /// Comes first in the search path while the elements of CREATE SCHEMA run.
     private @Nullable String schemaBeingMade;
@@ -124,6 +122,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         planner = portals.planner();
         runner = portals.runner();
         activity = portals.activity();
+        storedCode = new StoredCode(session, tools.binder(), tools.planner());
     }
 
     // The transaction.
@@ -271,6 +270,17 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
+    public void actAsOwnerOf(long object, Runnable work) {
+        storedCode.asOwnerOf(
+                object,
+                session.schema(),
+                () -> {
+                    work.run();
+                    return object;
+                });
+    }
+
+    @Override
     public Relation requireRelation(QualifiedName name) {
         return session.requireRelation(name, changes().known());
     }
@@ -288,7 +298,13 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
-    public @Nullable Object @Nullable [] firstRow(Query query) {
+    public @Nullable Object @Nullable [] firstRow(long object, Query query) {
+        return storedCode.<@Nullable Object @Nullable []>asOwnerOf(
+                object, session.schema(), () -> firstRowAsCaller(query));
+    }
+
+    @Override
+    public @Nullable Object @Nullable [] firstRowAsCaller(Query query) {
         Schema schema = session.schema();
         return firstRow(planner.planForSystem(query, schema), schema);
     }
@@ -316,8 +332,8 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
-    public Execution run(StoredQuery query) {
-        return start(context -> tools.binder().bindWithPrivileges(query, context));
+    public Execution rowsOf(TableDescriptor view) {
+        return start(context -> storedCode.queryOf(view, context));
     }
 
     @Override
@@ -424,29 +440,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table) {
-        ComputedColumns columns = new ComputedColumns(generatedColumns(table));
-        ExecutionContext first = context(changes().known());
-        if (!columns.callRoutine()) {
-            return columns.in(first);
-        }
-        RightsDescriptor rights = changes().known().rights(table.oid());
-        // Index functions run as the table's owner, not with the caller's privileges.
-        long role = rights == null ? principal().oid() : rights.owner();
-        ExecutionContext[] context = {first};
-        return row -> {
-            // A concurrent build goes on in later transactions, and a function's statements need
-            // the current one.
-            if (context[0].transaction() != transactions.active().current()) {
-                context[0] = context(changes().known());
-            }
-            session.roles()
-                    .asDefiner(
-                            role,
-                            () -> {
-                                columns.fill(row, context[0]);
-                                return row;
-                            });
-        };
+        return storedCode.hiddenColumns(table, changes().known(), () -> context(changes().known()));
     }
 
     @Override
@@ -461,21 +455,26 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public UnaryOperator<@Nullable Object[]> conversion(
-            TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using) {
-        return new RowConversion(conversionPlan(before, after, using))
-                .in(context(changes().known()));
+            TableDescriptor before,
+            TableDescriptor after,
+            Map<Integer, Expression> using,
+            Author author) {
+        Schema schema = changes().known();
+        return storedCode.conversion(before, after, using, author, context(schema), schema);
     }
 
     @Override
     public ConversionPlan conversionPlan(
-            TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using) {
-        return tools.planner()
-                .conversion(tools.binder().conversion(before, after, using, bindContext()));
+            TableDescriptor before,
+            TableDescriptor after,
+            Map<Integer, Expression> using,
+            Author author) {
+        return storedCode.conversionPlan(before, after, using, author, changes().known());
     }
 
     @Override
     public List<PlanNode.GeneratedColumn> generatedColumns(TableDescriptor table) {
-        return tools.planner().computed(table, tools.binder().generatedOf(table, bindContext()));
+        return storedCode.generatedColumns(table, changes().known());
     }
 
     @Override

@@ -75,6 +75,9 @@ public final class DeferredChecks {
     /// Whether the transaction has further checks on another node.
     private boolean isPartial;
 
+    /// Whether code runs whose triggers would fire later as another role.
+    private boolean refusesTriggers;
+
     /// The pending checks and constraint modes at a savepoint.
     public static final class Mark {
         private final List<Event> pending;
@@ -326,7 +329,21 @@ public final class DeferredChecks {
                 && (said == null ? deferral == Deferral.INITIALLY_DEFERRED : said);
     }
 
+    public boolean refusesTriggers() {
+        return refusesTriggers;
+    }
+
+    /// While set, deferring a trigger fails with 42501.
+    public void setRefusesTriggers(boolean refuses) {
+        refusesTriggers = refuses;
+    }
+
     void add(TriggerCall call) {
+        if (refusesTriggers) {
+            throw new QuorateException(
+                    ErrorCode.INSUFFICIENT_PRIVILEGE,
+                    "cannot fire deferred trigger within security-restricted operation");
+        }
         memory.grow(
                 FIRING_BYTES + HeapSize.of(new @Nullable Object[] {call.oldRow(), call.newRow()}));
         pending.add(new Firing(call));

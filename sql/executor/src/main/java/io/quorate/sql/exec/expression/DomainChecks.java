@@ -59,6 +59,16 @@ final class DomainChecks {
                             "domain " + domain.name() + " does not allow null values")
                     .withObject(objectOf(domain, null));
         }
+        String schema = domain.schema();
+        if (schema != null && conditions.length > 0) {
+            frame.call()
+                    .checkDomain(schema, domain.name(), () -> check(frame, value, domain, conditions));
+        }
+        return value;
+    }
+
+    private static void check(
+            Frame frame, @Nullable Object value, Expr.DomainValue domain, Evaluator[] conditions) {
         @Nullable Object[] values = {value};
         for (int i = 0; i < conditions.length; i++) {
             if (Boolean.FALSE.equals(conditions[i].evaluate(frame, values))) {
@@ -72,7 +82,6 @@ final class DomainChecks {
                         .withObject(objectOf(domain, domain.checks().get(i).name()));
             }
         }
-        return value;
     }
 
     private static ErrorObject objectOf(Expr.DomainValue domain, @Nullable String constraint) {
