@@ -34,6 +34,11 @@ public record ClusterEnv(
         return new ClusterEnv(outer, new ClusterNetwork(outer, charter.id()), version);
     }
 
+    /// Returns the text that a cluster appends to the names of its services and topics.
+    public static String suffixOf(long charterId) {
+        return charterId == 0 ? "" : "@" + Long.toString(charterId, Character.MAX_RADIX);
+    }
+
     @Override
     public boolean allows(Shortcut shortcut) {
         return outer.allows(shortcut);

@@ -41,7 +41,7 @@ final class ClusterNetwork implements Network {
         this.env = env;
         outer = env.network();
         self = env.node();
-        suffix = founding == 0 ? "" : "@" + Long.toString(founding, Character.MAX_RADIX);
+        suffix = ClusterEnv.suffixOf(founding);
         calls = env.metrics().counter("quorate_network_calls_total");
         messages = env.metrics().counter("quorate_network_messages_total");
         sentByService = env.metrics().countersBy("quorate_network_sent_calls_total", "service");

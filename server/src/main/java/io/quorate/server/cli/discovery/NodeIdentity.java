@@ -8,7 +8,6 @@ import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
@@ -18,6 +17,8 @@ import io.quorate.server.net.GuestCall;
 import io.quorate.server.node.JoinService;
 import io.quorate.server.recovery.Journal;
 import io.quorate.tso.internal.VersionMigration;
+import io.quorate.tso.internal.directory.RunningProbe;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -49,9 +50,15 @@ public final class NodeIdentity {
     /// So many nodes are asked for their map at a start.
     private static final int ASKED_MAX = 8;
 
-    /// Marks a directory whose node has been found running on another one. It is written only at
-    /// cluster versions without directory claims.
+    /// Marks a directory whose node has been found running on another one. Directory claims do not
+    /// cover that case, because a copy has the id of its original.
     private static final String REPLACED = "raft/replaced";
+
+    /// The lock of the storage engine, which a stopping process holds longer than `raft/LOCK`.
+    private static final String ENGINE_LOCK = "kv/LOCK";
+
+    /// The time that a stopping process gets to close its port after it has released its directory.
+    private static final long PORT_CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Path data;
     private final Disk disk;
@@ -124,19 +131,38 @@ public final class NodeIdentity {
         ClusterMap newest = newestMap(id, stored);
         checkAllowed(id, newest);
         GuestCall.Result<ClusterMap> probe = probe(id, newest);
-        if (probe instanceof GuestCall.Answered<ClusterMap>(ClusterMap theirs)
-                && theirs.isReplicated()
-                && theirs.id() == stored.id()
-                && theirs.version() < ClusterFeature.DIRECTORY_CLAIMS.since()) {
-            // Throws if the other process has meanwhile opened this same directory.
-            checkWritable();
-            // A service manager repeats this start, which would succeed at the other's next stop.
-            disk.open(REPLACED).close();
-            disk.syncDirectory("raft");
+        if (isAnswered(probe)) {
+            markIfReplaced(id, newest);
         }
         checkNotRunning(id, newest, probe);
         directory.learn(newest);
         return new Found(record(id, newest), directory);
+    }
+
+    /// Marks this directory if another process acts as its node on another directory. A service
+    /// manager repeats a refused start, which would otherwise succeed at that process's next stop.
+    ///
+    /// Two processes answer at the node's address without making this directory out of date: the
+    /// directory's own previous process while it stops, and an empty node that waits for admission.
+    private void markIfReplaced(NodeId id, ClusterMap map) throws IOException {
+        try (Closeable _ = disk.lock("raft/LOCK")) {
+            if (disk.exists(ENGINE_LOCK)) {
+                disk.lock(ENGINE_LOCK).close();
+            }
+            LockSupport.parkNanos(PORT_CLOSE_NANOS);
+            if (probe(id, map) instanceof GuestCall.Answered<ClusterMap>(ClusterMap theirs)
+                    && theirs.isReplicated()
+                    && theirs.id() == map.id()
+                    && hasOpenedReplicas(id, map, RunningProbe.of(DirectoryOrigin.read(disk)))) {
+                disk.open(REPLACED).close();
+                disk.syncDirectory("raft");
+            }
+        }
+    }
+
+    private <Q, R> boolean hasOpenedReplicas(NodeId id, ClusterMap map, RunningProbe<Q, R> probe) {
+        return guest.ask(Addresses.parse(addressOf(id, map)), id, probe.service(), probe.request())
+                instanceof GuestCall.Answered;
     }
 
     private void checkNotReplaced(NodeId id) throws IOException {
@@ -379,9 +405,13 @@ public final class NodeIdentity {
         return recorded == null ? "" : recorded.address();
     }
 
+    private static boolean isAnswered(GuestCall.Result<ClusterMap> probe) {
+        return probe instanceof GuestCall.Answered || probe instanceof GuestCall.NotReady;
+    }
+
     private static void checkNotRunning(
             NodeId id, ClusterMap map, GuestCall.Result<ClusterMap> probe) {
-        if (probe instanceof GuestCall.Answered || probe instanceof GuestCall.NotReady) {
+        if (isAnswered(probe)) {
             throw new IllegalStateException(
                     "node %d is already running at %s; stop it first, or add a new node with an empty data directory and --join, without --id"
                             .formatted(id.value(), addressOf(id, map)));

@@ -3,9 +3,11 @@ package io.quorate.server.cli.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.common.env.MachineDisk;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.status.ClusterStatus;
 import io.quorate.testing.DefaultTier;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -113,7 +115,7 @@ final class DiscoveryTest {
     }
 
     @Test
-    void aReplacedNodeDoesNotTakeItsNumberBack() throws SQLException {
+    void aReplacedNodeDoesNotTakeItsNumberBack() throws IOException, SQLException {
         bootstrapWithPeers();
         machines.stop(3);
         machines.startWithPeers(4, 3);
@@ -122,9 +124,60 @@ final class DiscoveryTest {
         assertThatThrownBy(() -> machines.node(3)).hasMessageContaining("already running");
 
         machines.stop(3, 4);
+        assertMarkedAsReplaced(3);
+        // The other nodes refuse the directory even without its mark.
+        Files.delete(machines.data(3).resolve("raft/replaced"));
         assertSuperseded(3);
         join(4);
         assertServes(4);
+    }
+
+    /// The copy has the id of its original, so no claim supersedes it.
+    @Test
+    void aCopyThatHasFoundItsNodeRunningStaysRefused() throws IOException, SQLException {
+        bootstrapWithPeers();
+        machines.stop(3);
+        machines.copyData(3, 4);
+        join(3);
+        assertServes(3);
+        join(4);
+        assertThatThrownBy(() -> machines.node(4)).hasMessageContaining("already running");
+
+        machines.stop(3, 4);
+        assertMarkedAsReplaced(4);
+        join(3);
+        assertServes(3);
+    }
+
+    /// The process at the node's address lacks its volume, and has never acted as the node.
+    @Test
+    void aWaitingEmptyNodeDoesNotOutdateTheRealDirectory() throws IOException, SQLException {
+        bootstrapWithPeers();
+        machines.stop(2, 3);
+        machines.moveData(3, 4);
+        machines.joinAs(3, 3, 1);
+        Machines.await(
+                "the empty node listens",
+                () -> Files.exists(machines.data(3).resolve("raft/founding")));
+        join(4);
+        assertThatThrownBy(() -> machines.node(4)).hasMessageContaining("already running");
+        assertThat(machines.data(4).resolve("raft/replaced")).doesNotExist();
+
+        join(2);
+        assertServes(3);
+    }
+
+    /// A stopping process releases its Raft log first, then its engine, and its port last.
+    @Test
+    void aRestartThatHasMetItsStoppingProcessSucceedsLater() throws IOException, SQLException {
+        bootstrapWithPeers();
+        machines.node(3).close();
+        try (Closeable _ = new MachineDisk(machines.data(3)).lock("kv/LOCK")) {
+            assertThatThrownBy(() -> machines.findWithPeers(3, 3)).hasMessageContaining("uses");
+        }
+        machines.stop(3);
+        join(3);
+        assertServes(3);
     }
 
     @Test
@@ -244,6 +297,14 @@ final class DiscoveryTest {
         machines.stop(machine);
         join(machine);
         assertThatThrownBy(() -> machines.node(machine)).hasMessageContaining("is out of date");
+    }
+
+    private void assertMarkedAsReplaced(int machine) {
+        join(machine);
+        assertThatThrownBy(() -> machines.node(machine))
+                .hasMessageContaining("is out of date")
+                .hasMessageContaining("raft/replaced");
+        machines.stop(machine);
     }
 
     private void join(int... which) {
