@@ -157,11 +157,39 @@ record ConstraintReads(
     }
 
     @Override
+    public boolean lockOrRenew(Runnable work) {
+        if (!locking.rechecksRows()) {
+            work.run();
+            return true;
+        }
+        try {
+            locking.apartFromRun(work);
+            return true;
+        } catch (QuorateException error) {
+            if (Restart.of(error) != Restart.NEWER_ROW) {
+                throw error;
+            }
+        }
+        renewSnapshot();
+        return false;
+    }
+
+    @Override
     public void runCheck(Runnable check) {
+        if (locking.rechecksRows()) {
+            repeatOnNewerRow(() -> locking.apartFromRun(check));
+        } else if (writes.isBlind()) {
+            repeatOnNewerRow(check);
+        } else {
+            check.run();
+        }
+    }
+
+    private void repeatOnNewerRow(Runnable check) {
         try {
             check.run();
         } catch (QuorateException error) {
-            if (!writes.isBlind() || Restart.of(error) != Restart.NEWER_ROW) {
+            if (Restart.of(error) != Restart.NEWER_ROW) {
                 throw error;
             }
             this.<@Nullable Void>atLatest(() -> {

@@ -140,7 +140,11 @@ final class PercolatorStatement implements TxnStatement {
         parts.lifetime().checkRunning();
         // Keys that were computed from outdated rows are not worth a lock.
         locking.run().requireCurrent();
-        constraints().runCheck(locking::takeDeferred);
+        if (writes.isBlind()) {
+            constraints().runCheck(locking::takeDeferred);
+        } else {
+            locking.takeDeferred();
+        }
     }
 
     /// The transaction has rolled back to a savepoint.

@@ -113,6 +113,11 @@ final class RestartableRun {
         return standIn;
     }
 
+    /// Runs a part of the statement as this [stand-in][#standIn]. Throws NEWER_ROW if the part has met a newer row.
+    void runPart(Runnable part) {
+        run(attempt, lockMark, part);
+    }
+
     /// Throws NEWER_ROW at once outside of [#run].
     void locked(PessimisticLocker.Result result) {
         if (result.metNewer()) {

@@ -95,6 +95,18 @@ final class StatementLocks {
         }
     }
 
+    /// Runs work in which a newer row does not make the run stale. The work takes its other locks, and then throws NEWER_ROW.
+    /// Requires [#rechecksRows].
+    void apartFromRun(Runnable work) {
+        RestartableRun own = run;
+        run = own.standIn();
+        try {
+            run.runPart(work);
+        } finally {
+            run = own;
+        }
+    }
+
     boolean rechecksRows() {
         return run.rechecksRows()
                 && parts.isPessimistic()

@@ -262,6 +262,12 @@ public class AdaptedTransaction
     public void beginBlindInserts() {}
 
     @Override
+    public boolean lockOrRenew(Runnable work) {
+        work.run();
+        return true;
+    }
+
+    @Override
     public void runCheck(Runnable check) {
         check.run();
     }

@@ -78,6 +78,13 @@ public interface ConstraintAccess {
     /// Statements inside it are not affected.
     void beginBlindInserts();
 
-    /// Runs a check that only reads and locks. After [#beginBlindInserts] it runs again if it meets a newer row.
+    /// Runs work that reads and locks the rows of a referential action. If it meets a newer row in a run that
+    /// [rechecks rows][StatementAccess#rechecksRows], the run does not become stale, but [gets a new snapshot][#renewSnapshot].
+    ///
+    /// @return false in that case: the locks are held, and the caller must read the rows again
+    boolean lockOrRenew(Runnable work);
+
+    /// Runs a check that only reads and locks. After [#beginBlindInserts], and in a run that
+    /// [rechecks rows][StatementAccess#rechecksRows], only the check runs again if it meets a newer row.
     void runCheck(Runnable check);
 }

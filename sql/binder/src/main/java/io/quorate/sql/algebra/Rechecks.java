@@ -14,8 +14,10 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
@@ -192,7 +194,8 @@ public final class Rechecks {
         if (traced == null || builder.scans.size() < lock.targets().size()) {
             return lock;
         }
-        RowPicking picking = new RowPicking(tables, builder.repeated);
+        RowPicking picking =
+                new RowPicking(RowPicking.lockedTablesOf(query), tables, builder.repeated);
         if (waitsForRowsReadTwice(lock, query) && picking.picks(lock.input(), new BitSet())) {
             // Without a recheck, a cursor locks its rows at once, and so can run again.
             return lock;
@@ -245,7 +248,11 @@ public final class Rechecks {
         if (traced == null || traced.rel().types().size() != source.types().size()) {
             return null;
         }
-        RowPicking picking = new RowPicking(outerTables, concat(builder.repeated, later));
+        RowPicking picking =
+                new RowPicking(
+                        RowPicking.lockedTablesOf(source),
+                        outerTables,
+                        concat(builder.repeated, later));
         return picking.picks(source, new BitSet())
                         || later.stream().anyMatch(picking::picksInClause)
                 ? null
@@ -292,7 +299,14 @@ public final class Rechecks {
             Arrays.stream(insert.table().positionsOf(index)).forEach(arbiters::set);
         }
         List<Expr> where = conflict.where() == null ? List.of() : List.of(conflict.where());
-        RowPicking picking = new RowPicking(outerTables, where);
+        Set<Long> changed = new HashSet<>();
+        for (BoundTable reached : insert.reached()) {
+            changed.add(reached.table().oid());
+            if (reached.members() != null) {
+                reached.members().tables().forEach(member -> changed.add(member.table().oid()));
+            }
+        }
+        RowPicking picking = new RowPicking(changed, outerTables, where);
         return !picking.picks(insert.source(), arbiters.get(0, insert.source().types().size()))
                 && where.stream().noneMatch(picking::picksInClause);
     }

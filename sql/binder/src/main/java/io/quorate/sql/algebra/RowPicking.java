@@ -1,21 +1,27 @@
 package io.quorate.sql.algebra;
 
 import io.quorate.sql.function.Volatility;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Finds out whether a query picks its rows by comparing them with others: through a LIMIT, an aggregate, a window function or
 /// DISTINCT ON, or through a routine that may have one of those inside.
 ///
 /// A recheck would be wrong for such a query. `WHERE id = (SELECT id FROM job WHERE state = 'new' LIMIT 1)` still holds for a job
 /// that another transaction has just taken, because the subquery keeps its snapshot. An aggregate that no condition reads picks
-/// nothing. Neither does a routine that the recheck calls again, since it then sees the other transaction.
+/// nothing. Neither does a routine that the recheck calls again, since it then sees the other transaction. Nor does a query that
+/// reads none of the locked tables, since no change of a locked row affects its result.
 final class RowPicking {
     /// The queries of the common tables in scope, by id.
     private final Map<Integer, Rel> commonTables;
@@ -23,28 +29,68 @@ final class RowPicking {
     /// The conditions that are evaluated again for a changed row. Looked up by identity only.
     private final Set<Expr> rechecked = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    RowPicking(Map<Integer, Rel> outerTables, List<Expr> rechecked) {
+    /// The oids of the tables whose rows the statement changes or locks, with their partitions.
+    private final Set<Long> lockedTables;
+
+    RowPicking(Set<Long> lockedTables, Map<Integer, Rel> outerTables, List<Expr> rechecked) {
+        this.lockedTables = lockedTables;
         commonTables = new HashMap<>(outerTables);
         this.rechecked.addAll(rechecked);
     }
 
     static boolean occursIn(Rel query, Map<Integer, Rel> outerTables) {
-        return new RowPicking(outerTables, List.of()).picks(query, new BitSet());
+        return new RowPicking(lockedTablesOf(query), outerTables, List.of())
+                .picks(query, new BitSet());
+    }
+
+    /// Returns the oids of the tables that a query reads with their keys, as it does to change or lock their rows.
+    static Set<Long> lockedTablesOf(Rel query) {
+        Set<Long> tables = new HashSet<>();
+        Rels.walk(
+                query,
+                rel -> {
+                    Rel.Scan scan = scanOf(rel);
+                    if (scan != null && scan.withKey()) {
+                        tables.addAll(tablesOf(scan));
+                    }
+                });
+        return tables;
+    }
+
+    private static Rel.@Nullable Scan scanOf(Rel rel) {
+        return switch (rel) {
+            case Rel.Scan scan -> scan;
+            case Rel.SecuredScan secured -> secured.scan();
+            default -> null;
+        };
+    }
+
+    private static List<Long> tablesOf(Rel.Scan scan) {
+        List<Long> tables = new ArrayList<>(List.of(scan.relation().oid()));
+        TableTree tree = scan.tree();
+        if (tree != null) {
+            tree.members().forEach(member -> tables.add(member.table().oid()));
+        }
+        return tables;
     }
 
     /// @param tested the columns that conditions read
     boolean picks(Rel rel, BitSet tested) {
         return switch (rel) {
-            case Rel.Limit limit -> cutsRows(limit) || picks(limit.input(), tested);
+            case Rel.Limit limit ->
+                    cutsRows(limit) ? mayReadLocked(rel) : picks(limit.input(), tested);
             case Rel.Aggregate aggregate ->
                     tested.length() > aggregate.groups().size()
-                            || picksThrough(aggregate.groups(), aggregate.input(), tested);
+                            ? mayReadLocked(rel)
+                            : picksThrough(aggregate.groups(), aggregate.input(), tested);
             case Rel.Window window ->
                     tested.length() > window.input().types().size()
-                            || picks(window.input(), tested);
+                            ? mayReadLocked(rel)
+                            : picks(window.input(), tested);
             case Rel.Distinct distinct ->
                     distinct.slots().size() < distinct.types().size()
-                            || picks(distinct.input(), tested);
+                            ? mayReadLocked(rel)
+                            : picks(distinct.input(), tested);
             case Rel.Project project ->
                     picksThrough(project.expressions(), project.input(), tested);
             case Rel.ProjectSet project ->
@@ -78,6 +124,45 @@ final class RowPicking {
             case Rel.Sort _, Rel.LockRows _, Rel.SetOperation _ ->
                     rel.inputs().stream().anyMatch(input -> picks(input, tested));
         };
+    }
+
+    /// Whether the rows of a query may come from a locked table.
+    private boolean mayReadLocked(Rel query) {
+        Deque<Rel> parts = new ArrayDeque<>();
+        Rels.walk(query, parts::add);
+        Set<Integer> followed = new HashSet<>();
+        for (Rel part = parts.poll(); part != null; part = parts.poll()) {
+            if (part instanceof Rel.With with) {
+                with.tables().forEach(table -> followed.add(table.id()));
+            } else if (part instanceof Rel.Recursive recursive) {
+                followed.add(recursive.id());
+            } else if (part instanceof Rel.CommonScan scan && followed.add(scan.id())) {
+                Rel table = commonTables.get(scan.id());
+                if (table == null) {
+                    return true;
+                }
+                Rels.walk(table, parts::add);
+            }
+            if (mayReadLockedItself(part)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean mayReadLockedItself(Rel rel) {
+        Rel.Scan scan = scanOf(rel);
+        if (rel instanceof Rel.Change
+                || (scan != null && !Collections.disjoint(tablesOf(scan), lockedTables))) {
+            return true;
+        }
+        // The outer query may have collected the locked rows in an array.
+        boolean expandsValues = rel instanceof Rel.TableFunction || rel instanceof Rel.ProjectSet;
+        Predicate<Expr> mayRead =
+                each ->
+                        Exprs.callsItself(each, RowPicking::mayReadTables)
+                                || (expandsValues && each instanceof Expr.Correlated);
+        return Rels.expressions(rel).stream().anyMatch(expr -> Exprs.any(expr, mayRead));
     }
 
     /// False for OFFSET 0, which fences a view.

@@ -53,7 +53,8 @@ import org.jspecify.annotations.Nullable;
 /// removes a key locks it for UPDATE, and then looks for rows that refer to it; the lock is refused as that of a
 /// newer row where a referring row was committed since the statement's snapshot, so that the statement
 /// runs again and sees it. After a schema change the key may have no record of that commit, so the search
-/// [reads a new snapshot][RemovedKeys#runSearch].
+/// [reads a new snapshot][RemovedKeys#runSearch]. In a statement's third run, only the check or action that meets a newer row is
+/// repeated, so that the statement ends.
 final class ConstraintChecker {
     private static final int LOCK_BATCH_KEYS = 512;
 
@@ -197,6 +198,45 @@ final class ConstraintChecker {
     }
 
     private void handle(Gone change, Action action) {
+        boolean hasKeptKey;
+        try (ActionRows rows = new ActionRows()) {
+            ConstraintAccess constraints = frame.run().latest().constraints();
+            while (!constraints.lockOrRenew(() -> lockReferring(change, action, rows))) {
+                Cancellation.check();
+                rows.clear();
+                gone.forgetRows();
+            }
+            hasKeptKey = rows.targets != null && followAsOwner(change, action, rows.targets);
+        }
+        if (hasKeptKey) {
+            handle(change, Action.NO_ACTION);
+        }
+    }
+
+    /// The locked rows that a referential action has to change.
+    private static final class ActionRows implements AutoCloseable {
+        /// Null if there is nothing to do.
+        @Nullable Iterable<@Nullable Object[]> targets;
+
+        /// Holds `targets`, unless they were read and locked ahead.
+        @Nullable TargetRows held;
+
+        @Override
+        public void close() {
+            clear();
+        }
+
+        void clear() {
+            if (held != null) {
+                held.close();
+            }
+            held = null;
+            targets = null;
+        }
+    }
+
+    /// Locks a removed key and the rows that refer to it. Throws 23503 if there are any and the action allows none.
+    private void lockReferring(Gone change, Action action, ActionRows result) {
         TableKeys.Dependent dependent = change.dependent();
         ReferringRows.Group found = gone.rowsOfFirst();
         StatementAccess statement = frame.context().statement();
@@ -210,30 +250,21 @@ final class ConstraintChecker {
                 return;
             }
         }
-        if (lockAndAct(change, action, found)) {
-            handle(change, Action.NO_ACTION);
-        }
-    }
-
-    /// Returns whether a row has kept the old key.
-    ///
-    /// @param found null if the rows were not read ahead
-    private boolean lockAndAct(Gone change, Action action, ReferringRows.@Nullable Group found) {
         RowLock mode = change.lockFor(action);
         if (found != null
-                && (frame.context().statement().isOptimistic()
-                        || (found.lock != null && found.lock.covers(mode)))) {
+                && (statement.isOptimistic() || (found.lock != null && found.lock.covers(mode)))) {
             requireVisible(change, mode, found.rows.values());
-            return act(change, action, found.rows.values(), found.rows.isEmpty());
+            result.targets = targetsOf(change, action, found.rows.values(), found.rows.isEmpty());
+            return;
         }
         HeldRows rows =
                 found != null
                         ? frame.run().hold(TargetRows.operator(found.rows.values()))
                         : gone.runSearch(() -> search(change));
         requireVisible(change, mode, rows);
-        try (TargetRows targets = TargetRows.lock(rows, change.dependent().table(), mode, frame)) {
-            return act(change, action, targets.rows(), targets.rows().isEmpty());
-        }
+        TargetRows locked = TargetRows.lock(rows, dependent.table(), mode, frame);
+        result.held = locked;
+        result.targets = targetsOf(change, action, locked.rows(), locked.rows().isEmpty());
     }
 
     private HeldRows search(Gone change) {
@@ -259,20 +290,20 @@ final class ConstraintChecker {
         }
     }
 
-    private boolean act(
+    /// Returns the referring rows if the action has to run, and otherwise null.
+    private @Nullable Iterable<@Nullable Object[]> targetsOf(
             Gone change, Action action, Iterable<@Nullable Object[]> rows, boolean isEmpty) {
         return switch (action) {
             case NO_ACTION, RESTRICT -> {
                 if (isEmpty) {
-                    yield false;
+                    yield null;
                 }
                 requireStillReferring(change.dependent(), rows.iterator().next());
                 throw stillReferenced(change);
             }
             // Statement triggers fire even without a row.
             case CASCADE, SET_NULL, SET_DEFAULT ->
-                    (!isEmpty || Triggers.exist(change.dependent().table()))
-                            && followAsOwner(change, action, rows);
+                    !isEmpty || Triggers.exist(change.dependent().table()) ? rows : null;
         };
     }
 

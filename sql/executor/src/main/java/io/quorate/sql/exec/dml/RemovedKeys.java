@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// The queue of the referenced keys that one level of a cascade has deleted or changed. Their actions run one by one, between
 /// triggers, but the referring rows of a whole batch are read and locked together.
 ///
-/// The statement's snapshot does not change, so only the transaction's own writes can outdate those rows. They are applied
+/// While the statement keeps its snapshot, only the transaction's own writes can outdate those rows. They are applied
 /// before each action. Locks are taken ahead only without waiting and in the order of the queue, so an action that waits for its
 /// rows holds none of a later action.
 final class RemovedKeys {
@@ -104,6 +104,13 @@ final class RemovedKeys {
                 batchKeys = Math.min(BATCH_KEYS_MAX, 2 * batchKeys);
             }
             endBatch();
+        }
+    }
+
+    /// Drops the rows that were read ahead, after the statement has got a new snapshot.
+    void forgetRows() {
+        if (batch != null) {
+            abandonBatch();
         }
     }
 
