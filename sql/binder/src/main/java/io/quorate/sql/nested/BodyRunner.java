@@ -72,7 +72,8 @@ public interface BodyRunner extends AutoCloseable {
                 || tree instanceof SessionStatement.Notify);
     }
 
-    /// Announces that the body contains [such a statement][#needsSession], COMMIT or ROLLBACK, so that it is not forwarded in vain.
+    /// Announces that the body contains [such a statement][#needsSession], COMMIT, ROLLBACK or [a call][SessionUse] that needs the
+    /// session, so that it is not forwarded in vain.
     void expectSessionUse();
 
     /// Lets the statements of this call read the transition tables of a trigger.

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.nested.BodyRows;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyStatement;
+import io.quorate.sql.nested.SessionUse;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ public final class SqlLanguage implements Language {
     /// What a session keeps of a routine.
     private static final class Prepared {
         final List<BodyStatement> statements;
+        final boolean needsSession;
 
         /// For the columns that the last statement had when it last ran.
         @Nullable SqlResult result;
@@ -34,6 +36,11 @@ public final class SqlLanguage implements Language {
                                             runner.prepareRereadingLiterals(
                                                     parsed.text(), parsed.statement()))
                                     .toList();
+            needsSession =
+                    statements.stream()
+                            .anyMatch(each ->
+                                    BodyRunner.needsSession(each.tree())
+                                            || SessionUse.isLikelyIn(each.text()));
         }
 
         SqlResult resultOf(
@@ -102,6 +109,9 @@ public final class SqlLanguage implements Language {
                             Prepared.class,
                             SqlBodies.length(routine.descriptor()),
                             () -> new Prepared(routine, runner));
+            if (body.needsSession) {
+                runner.expectSessionUse();
+            }
             Variables parameters = new ParameterVariables(routine, arguments);
             if (body.statements.isEmpty()) {
                 body.resultOf(routine, runner, null);

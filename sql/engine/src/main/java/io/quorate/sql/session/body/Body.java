@@ -267,10 +267,7 @@ final class Body implements BodyRunner {
 
     @Override
     public void expectSessionUse() {
-        // A delegate goes on, since the call may take another branch.
-        if (!transactions.starter().isDelegate()) {
-            transactions.starter().requireGateway();
-        }
+        transactions.starter().expectSessionUse();
     }
 
     @Override

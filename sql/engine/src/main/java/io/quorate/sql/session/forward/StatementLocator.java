@@ -23,6 +23,9 @@ final class StatementLocator {
     /// The last statement, if it runs here and what its routines use is not noted yet.
     private @Nullable Located observed;
 
+    /// The session's count of its uses when `observed` began.
+    private long sessionUsesBefore;
+
     StatementLocator(ForwardingNode node, SessionScope session, StatementPlanner planner) {
         this.node = node;
         this.session = session;
@@ -95,6 +98,7 @@ final class StatementLocator {
     void observe(Located statement, Schema schema) {
         if (schema.temporaryNamespace() == null) {
             observed = statement;
+            sessionUsesBefore = session.transactions().starter().sessionUses();
             session.nestedTables().start();
         }
     }
@@ -109,6 +113,11 @@ final class StatementLocator {
         Forwardability known = last.plan().forwardability();
         List<PlanKeys.Run> runs = session.nestedTables().runs();
         known.noteNested(session.nestedTables().end());
+        if (known.nested().ranStatements()
+                && session.transactions().starter().sessionUses() > sessionUsesBefore) {
+            // A delegate would do the work of the routines in vain.
+            known.noteRefusal();
+        }
         if (!runs.isEmpty() && known.keys().isEmpty()) {
             CallContext calls = session.callsBeforeStatement();
             Home actual = node.leaders().of(runs, calls);

@@ -53,6 +53,7 @@ public final class TransactionStarter {
     private @Nullable Function<TransactionOptions, InternalTransaction> delegated;
 
     private Runnable onSessionUse = () -> {};
+    private long sessionUses;
 
     TransactionStarter(
             ActiveTransaction active,
@@ -325,10 +326,21 @@ public final class TransactionStarter {
         if (isDelegate()) {
             throw Restart.NEEDS_GATEWAY.error();
         }
+        sessionUses++;
         onSessionUse.run();
     }
 
-    /// Tells a listener of each [#requireGateway] in a client's session.
+    /// Keeps a routine that will probably need its session on the gateway. A delegate goes on, since the call may take another branch.
+    public void expectSessionUse() {
+        onSessionUse.run();
+    }
+
+    /// Counts the calls of [#requireGateway] in a client's session.
+    public long sessionUses() {
+        return sessionUses;
+    }
+
+    /// Tells a listener of each [#requireGateway] and [#expectSessionUse] in a client's session.
     public void onSessionUse(Runnable listener) {
         onSessionUse = listener;
     }

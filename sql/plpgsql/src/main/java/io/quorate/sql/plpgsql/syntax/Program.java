@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param predefined by name, the variables that it does not declare, such as `found`
 /// @param precedence null unless `#variable_conflict` sets it
 /// @param fragments how many [Fragment]s it has
-/// @param needsSession whether one of them can run only in the client's own session
+/// @param needsSession whether one of them can probably run only in the client's own session
 public record Program(
         Header header,
         Command.Block block,

@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.nested.SessionUse;
 import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
@@ -232,7 +233,7 @@ final class Source {
     }
 
     boolean needsSession() {
-        return needsSession;
+        return needsSession || SessionUse.isLikelyIn(text);
     }
 
     int fragments() {

@@ -60,6 +60,9 @@ class RoutineRunsTest {
         owner.run("INSERT INTO item SELECT i, 0 FROM generate_series(1, 3000) i");
         owner.run("INSERT INTO log DEFAULT VALUES");
         owner.run("CREATE PROCEDURE bump(i int) LANGUAGE plpgsql AS 'BEGIN " + BUMP + " END'");
+        // The text of its caller does not show that it needs the session.
+        owner.run(
+                "CREATE PROCEDURE mark() LANGUAGE plpgsql AS $$BEGIN PERFORM set_config('app.mark', 'set', false); END$$");
         owner.run("ALTER TABLE item TRANSFER LEADER TO " + leader.value());
         world.runFor(Duration.ofSeconds(3));
     }
@@ -318,8 +321,7 @@ class RoutineRunsTest {
 
     @Test
     void aRunThatComesBackRepeatsNoNotice() {
-        Promise<String> result =
-                startBlocked(false, TELLING + "PERFORM set_config('app.mark', 'set', false);");
+        Promise<String> result = startBlocked(false, TELLING + "CALL mark();");
         world.runFor(Duration.ofSeconds(1));
         other.run("COMMIT");
 
@@ -337,6 +339,40 @@ class RoutineRunsTest {
 
         assertThat(returned()).isZero();
         assertBumped(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    DO     | PERFORM setval('log_id_seq', 100000);
+                    CALL   | PERFORM pg_catalog.PG_SLEEP (0);
+                    SELECT | ASSERT pg_try_advisory_xact_lock(1);
+                    DO     | EXECUTE 'ANALYZE log';
+                    CALL   | EXECUTE format('analyze %I', 'log');
+                    SELECT | EXECUTE 'SELECT set_config($1, $1, true)' USING 'app.mark';
+                    """)
+    void aRoutineWhoseTextNeedsTheSessionDoesItsWorkOnce(String kind, String last) {
+        String statement =
+                define(
+                        kind,
+                        "BEGIN RAISE NOTICE '%', clock_timestamp(); " + BUMP_30 + last + " END");
+        for (int run = 0; run < 3; run++) {
+            client.run(statement);
+            assertThat(client.sql.takeNotices()).hasSize(1);
+        }
+
+        assertThat(returned()).isZero();
+        assertBumped(3);
+    }
+
+    @Test
+    void aCommentOrAMessageDoesNotKeepARoutineOnItsGateway() {
+        String rest = "/* PERFORM pg_sleep(1); */ RAISE DEBUG 'create, then setval';";
+
+        assertThat(roundTripsOf("DO", false, BUMP_30 + rest, 30)).isLessThan(35);
     }
 
     @Test
@@ -482,7 +518,7 @@ class RoutineRunsTest {
         client.run(
                 block(
                         BUMP_30
-                                + "FOR i IN 1..2100 LOOP PERFORM nextval('one'), nextval('two'); END LOOP; PERFORM pg_backend_pid();"));
+                                + "FOR i IN 1..2100 LOOP PERFORM nextval('one'), nextval('two'); END LOOP; CALL mark();"));
 
         assertThat(returned()).isOne();
         assertThat(client.run("SELECT currval('one'), currval('two')")).isEqualTo("2100 2100");
