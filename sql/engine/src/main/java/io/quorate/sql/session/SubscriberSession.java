@@ -240,17 +240,14 @@ public final class SubscriberSession implements AutoCloseable {
                                                     null))
                                     .toList();
                     runAs(
- triggerRole,
-                                    () ->
-                                            utilities
-                                                    .ddl()
-                                                    .truncateOnly(
-                                                            new ObjectStatement.Truncate(
-                                                                    tables,
-                                                                    restartsIdentity,
-                                                                    false,
-                                                                    0),
-                                                            ddl));
+                            triggerRole,
+                            () ->
+                                    utilities
+                                            .ddl()
+                                            .truncateOnly(
+                                                    new ObjectStatement.Truncate(
+                                                            tables, restartsIdentity, false, 0),
+                                                    ddl));
                 });
         endStatement();
     }

@@ -11,7 +11,6 @@ import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.status.ClusterStatus;
 import io.quorate.testing.Scaled;
-import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -221,10 +220,9 @@ class UpgradeTest {
         }
     }
 
-    /// The fixtures from 0.3.0 on, each with the objects of its predecessor. Only the long tier opens one whose formats
-    /// are still the current ones.
+    /// The fixtures from 0.3.0 on, each with the objects of its predecessor.
     static List<Path> laterFixtures() {
-        return Tier.isLong() ? List.of(THIRD, FOURTH, FIFTH, SIXTH) : List.of(THIRD, FOURTH, FIFTH);
+        return List.of(THIRD, FOURTH, FIFTH, SIXTH);
     }
 
     @Scaled

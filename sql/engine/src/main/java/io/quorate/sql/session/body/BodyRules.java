@@ -82,8 +82,7 @@ public final class BodyRules {
             case SessionStatement.Listen _ -> "execute LISTEN";
             case SessionStatement.Unlisten _ -> "execute UNLISTEN";
             case SessionStatement.Discard _ -> "execute DISCARD";
-            case TableStatement.CreateTable create ->
-                    creation(create.persistence(), create.name());
+            case TableStatement.CreateTable create -> creation(create.persistence(), create.name());
             case TableStatement.CreateTableAs create ->
                     create.source() instanceof UtilityStatement.Execute execute
                             ? actionOnSession(execute)

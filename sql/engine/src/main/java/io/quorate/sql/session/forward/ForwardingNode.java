@@ -14,6 +14,7 @@ import io.quorate.sql.session.runner.Fact;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.txn.internal.LeafTransactions;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -73,11 +74,18 @@ public final class ForwardingNode {
     }
 
     /// Whether the cluster map records a node with another release. It takes no statements from here: it would bind the text
-    /// again, and may lack its built-ins or give it another meaning. A hold hides a release's newest version, but not its oldest.
+    /// again, and may lack its built-ins or give it another meaning.
+    ///
+    /// A hold lowers the newest version that a node records, so a node with a lower one than this node may run either release.
+    /// A node of another release that passes this test does not serve the call, and the statement then runs here.
     private boolean runsOtherRelease(NodeId node) {
         ClusterNodes members = meta.membership();
-        NodeRecord record = members == null ? null : members.map().nodes().get(node);
-        return record != null && record.versions().oldest() != VersionRange.SUPPORTED.oldest();
+        Map<NodeId, NodeRecord> records = members == null ? Map.of() : members.map().nodes();
+        NodeRecord other = records.get(node);
+        NodeRecord own = records.get(env.node());
+        return other != null
+                && (other.versions().oldest() != VersionRange.SUPPORTED.oldest()
+                        || (own != null && other.versions().newest() < own.versions().newest()));
     }
 
     Env env() {

@@ -62,7 +62,8 @@ final class DomainChecks {
         String schema = domain.schema();
         if (schema != null && conditions.length > 0) {
             frame.call()
-                    .checkDomain(schema, domain.name(), () -> check(frame, value, domain, conditions));
+                    .checkDomain(
+                            schema, domain.name(), () -> check(frame, value, domain, conditions));
         }
         return value;
     }

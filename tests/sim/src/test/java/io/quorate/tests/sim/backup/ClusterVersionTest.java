@@ -125,7 +125,9 @@ final class ClusterVersionTest {
         try (BackupCluster held = new BackupCluster(1, 1, new VersionRange(5, 5))) {
             held.client(() -> {
                 assertThatThrownBy(() -> held.restore(directory, null))
-                        .hasMessage("this backup needs cluster version 6");
+                        .hasMessage(
+                                "this backup needs cluster version "
+                                        + VersionRange.SUPPORTED.newest());
                 assertThat(held.isClosedForRestore(0)).isFalse();
                 return true;
             });

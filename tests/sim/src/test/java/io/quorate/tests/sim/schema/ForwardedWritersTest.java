@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A gateway pins a table for a forwarded statement as its plan has it, and leaves it to the delegate to notice a newer
 /// version.
@@ -47,10 +49,11 @@ final class ForwardedWritersTest {
         }
     }
 
-    @Test
-    void duringAnUpgradeStatementsAreForwardedOnlyWithinARelease() {
+    @ParameterizedTest
+    @CsvSource({"4, 5", "5, 6"})
+    void duringAnUpgradeStatementsAreForwardedOnlyWithinARelease(int oldest, int newest) {
         try (Scenario scenario = new Scenario()) {
-            scenario.startAs(new VersionRange(4, 5));
+            scenario.startAs(new VersionRange(oldest, newest));
             scenario.connect(1).run("CREATE TABLE t (id serial PRIMARY KEY, v int)");
             assertThat(forwardedAfterUpgradeOf(2, scenario)).isZero();
             assertThat(forwardedAfterUpgradeOf(1, scenario)).isPositive();
