@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// As much of PostgreSQL's protocol as it takes to send a statement and read its rows as text.
 public final class PostgresConnection implements Answer.Source {
@@ -63,6 +64,53 @@ public final class PostgresConnection implements Answer.Source {
         } catch (IOException e) {
             throw new UncheckedIOException(sql, e);
         }
+    }
+
+    /// Sends Parse and Describe for the unnamed statement, and then Sync. No type is declared.
+    public Answer describe(String sql) {
+        try {
+            sendParse(sql);
+            send(new byte[] {'D'}, new byte[] {'S', 0});
+            return sync();
+        } catch (IOException e) {
+            throw new UncheckedIOException(sql, e);
+        }
+    }
+
+    /// Runs the unnamed statement with values in text form, in one exchange.
+    ///
+    /// @param sql is parsed first; null runs the statement of [#describe]
+    public Answer execute(@Nullable String sql, List<String> values) {
+        try {
+            if (sql != null) {
+                sendParse(sql);
+            }
+            ByteArrayOutputStream bind = new ByteArrayOutputStream();
+            DataOutputStream fields = new DataOutputStream(bind);
+            // The names of the portal and the statement, and the count of formats.
+            fields.writeInt(0);
+            fields.writeShort(values.size());
+            for (String value : values) {
+                byte[] text = value.getBytes(StandardCharsets.UTF_8);
+                fields.writeInt(text.length);
+                fields.write(text);
+            }
+            fields.writeShort(0);
+            send(new byte[] {'B'}, bind.toByteArray());
+            send(new byte[] {'E'}, new byte[5]);
+            return sync();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void sendParse(String sql) throws IOException {
+        send(new byte[] {'P'}, ('\0' + sql + "\0\0\0").getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Answer sync() throws IOException {
+        send(new byte[] {'S'}, new byte[0]);
+        return read();
     }
 
     /// The answer in the notation of the session scripts.

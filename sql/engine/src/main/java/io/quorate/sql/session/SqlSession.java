@@ -15,6 +15,7 @@ import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.internal.LockingSession;
 import io.quorate.sql.internal.call.FunctionCallSession;
@@ -104,12 +105,19 @@ public final class SqlSession
     /// Whether the last request has ended outside a transaction, and no other has begun.
     private boolean isBetweenTransactions = true;
 
+    /// The statement that was parsed last in this exchange, if it has inferred a parameter's type.
+    /// Null once another is parsed or bound, or it is bound a second time.
+    private @Nullable StatementHandle justParsed;
+
     /// Null unless the client has asked for logical replication.
     private final @Nullable ReplicationCommands replication;
 
     /// @param alone whether the text is all that was sent
     private record Parsed(String text, Statement statement, boolean alone)
             implements ScriptStatement {}
+
+    /// @param plan that of the statement, or of the one inside it that has its parameters
+    private record Analysed(StatementHandle handle, @Nullable CompiledPlan plan) {}
 
     public SqlSession(
             Services services,
@@ -287,7 +295,8 @@ public final class SqlSession
 
     @Override
     public Prepared prepare(ScriptStatement statement) {
-        return audited(statement.text(), () -> prepareOfScript(statement));
+        forgetJustParsed();
+        return analysed(statement.text(), () -> prepareOfScript(statement));
     }
 
     private StatementHandle prepareOfScript(ScriptStatement statement) {
@@ -340,7 +349,40 @@ public final class SqlSession
 
     private StatementHandle parse(String sql, int[] parameterTypes) {
         followSystemDefaults();
-        return audited(sql, () -> findOrParse(sql, parameterTypes));
+        forgetJustParsed();
+        activity.receives(sql);
+        noteStatement(sql);
+        activity.startTimeout();
+        Supplier<Analysed> analysis = () -> findOrParse(sql, parameterTypes);
+        StatementHandle handle =
+                audited(sql, () -> transactions.analysis().lockPrepared(analysis, Analysed::plan))
+                        .handle();
+        justParsed = handle.infersTypes() ? handle : null;
+        return handle;
+    }
+
+    private void forgetJustParsed() {
+        if (justParsed != null) {
+            justParsed.endFirstRun();
+            justParsed = null;
+        }
+    }
+
+    /// As [#audited], for an analysis. If that fails, it waits for a change of its tables and runs again.
+    private <T> T analysed(String sql, Supplier<T> analysis) {
+        return audited(
+                sql,
+                () ->
+                        transactions
+                                .analysis()
+                                .retrying(() -> {
+                                    try {
+                                        return analysis.get();
+                                    } catch (QuorateException error) {
+                                        activity.startTimeout();
+                                        throw error;
+                                    }
+                                }));
     }
 
     /// Runs a step that precedes a statement's execution, and tells the audit log if it fails.
@@ -360,19 +402,16 @@ public final class SqlSession
         }
     }
 
-    private StatementHandle findOrParse(String sql, int[] parameterTypes) {
+    private Analysed findOrParse(String sql, int[] parameterTypes) {
         memory.endStatements();
-        activity.receives(sql);
-        noteStatement(sql);
-        StatementHandle handle = cachedPlans.find(sql, parameterTypes, startTimeout);
+        StatementHandle handle = cachedPlans.find(sql, parameterTypes);
         if (handle != null) {
             transactions.block().requireUsable();
-            return handle;
+            return new Analysed(handle, handle.lastPlan());
         }
-        activity.startTimeout();
         List<ParsedStatement> script = Parser.parseScript(sql);
         if (script.isEmpty()) {
-            return StatementHandle.empty();
+            return new Analysed(StatementHandle.empty(), null);
         }
         if (script.size() > 1) {
             throw new QuorateException(
@@ -382,11 +421,13 @@ public final class SqlSession
         Statement statement = SelectInto.asCreateTable(script.getFirst().statement());
         StatementHandle prepared = prepareWhole(sql, statement, parameterTypes);
         Statement inner = StatementKinds.innerStatement(statement);
-        if (inner != null && sql.contains("$")) {
-            prepared.inheritParameters(
-                    dispatcher.prepare(sql, inner, session.typesOf(parameterTypes)));
+        if (inner == null || !sql.contains("$")) {
+            return new Analysed(prepared, prepared.lastPlan());
         }
-        return prepared;
+        StatementHandle withParameters =
+                dispatcher.prepare(sql, inner, session.typesOf(parameterTypes));
+        prepared.inheritParameters(withParameters);
+        return new Analysed(prepared, withParameters.lastPlan());
     }
 
     /// One of several statements of a script.
@@ -421,7 +462,13 @@ public final class SqlSession
             recorder.prepares(handle.text());
         }
         followSystemDefaults();
-        return audited(handle.text(), () -> dispatcher.revalidate(handle));
+        return analysed(handle.text(), () -> current(handle));
+    }
+
+    /// Returns the statement as it is under the current schema. One that was just parsed is planned
+    /// again only when it runs, where it can infer its types anew.
+    private StatementHandle current(StatementHandle handle) {
+        return handle == justParsed ? handle : dispatcher.revalidate(handle);
     }
 
     @Override
@@ -455,7 +502,7 @@ public final class SqlSession
             StatementHandle handle,
             List<@Nullable ByteSlice> values,
             boolean[] binary) {
-        StatementHandle current = dispatcher.revalidate(handle);
+        StatementHandle current = current(handle);
         @Nullable Object[] parameters = decode(current, values, binary);
         BoundPortal portal =
                 new BoundPortal(cursors, name, current, monitoredPortal(current, parameters));
@@ -477,13 +524,20 @@ public final class SqlSession
             StatementHandle handle, List<@Nullable ByteSlice> values, boolean[] binary) {
         noteStatement(handle.text());
         cursors.requireUsable(handle);
+        if (handle != justParsed || handle.isInFirstRun()) {
+            forgetJustParsed();
+        }
         if (handle.parameters().isEmpty()) {
             return handle.literals();
         }
         @Nullable Object[] decoded =
                 ParameterValues.decode(handle.parameters(), values, binary, session.format());
         dispatcher.checkDomains(handle, decoded);
-        return handle.values(decoded);
+        @Nullable Object[] all = handle.values(decoded);
+        if (handle == justParsed) {
+            handle.beginFirstRun(values, binary, all);
+        }
+        return all;
     }
 
     /// A portal for a statement that the client itself sent, which counts in `pg_stat_statements` and the audit log.
@@ -641,6 +695,7 @@ public final class SqlSession
     }
 
     private void endStatements(boolean hasFailed) {
+        forgetJustParsed();
         if (recorder != null) {
             recorder.endRequest(hasFailed);
         }

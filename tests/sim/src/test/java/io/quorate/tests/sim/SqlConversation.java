@@ -35,6 +35,11 @@ public final class SqlConversation implements AutoCloseable {
     private Supplier<Iterator<Pipeline.Upcoming>> following = Collections::emptyIterator;
     private Runnable beforeLookAhead = () -> {};
 
+    /// The statement of [#describe], until the next one is parsed.
+    private @Nullable Described described;
+
+    private record Described(String sql, Prepared statement) {}
+
     /// A statement with the values of its parameters.
     public record Bound(String sql, List<Integer> values) {
         public String withLiterals() {
@@ -74,7 +79,39 @@ public final class SqlConversation implements AutoCloseable {
     public List<@Nullable Object[]> execute(String sql, int type, @Nullable String value) {
         List<@Nullable ByteSlice> values =
                 Collections.singletonList(value == null ? null : ByteSlice.utf8(value));
-        return session.attend(() -> carryOut(sql, new int[] {type}, values, Stream.empty()));
+        return session.attend(() ->
+                carryOut(() -> session.prepare(sql, new int[] {type}), values, Stream.empty()));
+    }
+
+    /// Parses and describes the unnamed statement in an exchange of its own. No type is declared.
+    public void describe(String sql) {
+        described = null;
+        session.attend(() -> {
+            try {
+                described =
+                        new Described(sql, session.revalidate(session.prepare(sql, new int[0])));
+            } catch (QuorateException error) {
+                session.fail(error);
+                throw error;
+            } finally {
+                session.sync();
+            }
+            return true;
+        });
+    }
+
+    /// Runs a statement with values in text form. It is parsed first, unless it was just described.
+    public List<@Nullable Object[]> execute(String sql, List<String> values) {
+        List<@Nullable ByteSlice> sent = new ArrayList<>();
+        values.forEach(value -> sent.add(ByteSlice.utf8(value)));
+        Described last = described;
+        Supplier<Prepared> statement =
+                () ->
+                        session.revalidate(
+                                last != null && last.sql().equals(sql)
+                                        ? last.statement()
+                                        : session.prepare(sql, new int[0]));
+        return session.attend(() -> carryOut(statement, sent, Stream.empty()));
     }
 
     /// Prepares a named statement without running it.
@@ -97,14 +134,16 @@ public final class SqlConversation implements AutoCloseable {
     }
 
     private List<@Nullable Object[]> carryOut(String sql, Stream<String> copyData) {
-        return carryOut(sql, new int[0], List.of(), copyData);
+        return carryOut(() -> session.prepare(sql, new int[0]), List.of(), copyData);
     }
 
     private List<@Nullable Object[]> carryOut(
-            String sql, int[] types, List<@Nullable ByteSlice> values, Stream<String> copyData) {
+            Supplier<Prepared> statement,
+            List<@Nullable ByteSlice> values,
+            Stream<String> copyData) {
+        described = null;
         List<@Nullable Object[]> rows = new ArrayList<>();
-        try (Portal portal =
-                session.bind(session.prepare(sql, types), values, new boolean[values.size()])) {
+        try (Portal portal = session.bind(statement.get(), values, new boolean[values.size()])) {
             session.expectSync();
             if (portal.execute(0, rows::add) instanceof Portal.Outcome.CopyIn(CopyInSink sink)) {
                 copyData.map(ByteSlice::utf8).forEach(sink::data);

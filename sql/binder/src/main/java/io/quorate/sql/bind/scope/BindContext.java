@@ -1,9 +1,11 @@
 package io.quorate.sql.bind.scope;
 
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.type.SessionFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What binding depends on besides the statement. A plan made under it is good for the same schema
@@ -12,8 +14,21 @@ import org.jspecify.annotations.Nullable;
 /// @param searchPath the schemas to look in, in order; pg_catalog is found without being named
 /// @param format how literals are read
 /// @param role whose row-level security policies apply; null for definitions and for the system's own statements
+/// @param onRelation is given each relation that the statement names, also if binding then fails
 public record BindContext(
-        Schema schema, List<String> searchPath, SessionFormat format, @Nullable Principal role) {
+        Schema schema,
+        List<String> searchPath,
+        SessionFormat format,
+        @Nullable Principal role,
+        Consumer<Relation> onRelation) {
+    public BindContext(
+            Schema schema,
+            List<String> searchPath,
+            SessionFormat format,
+            @Nullable Principal role) {
+        this(schema, searchPath, format, role, _ -> {});
+    }
+
     public BindContext(Schema schema, List<String> searchPath, SessionFormat format) {
         this(schema, searchPath, format, null);
     }

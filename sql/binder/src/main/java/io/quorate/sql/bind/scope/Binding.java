@@ -437,6 +437,7 @@ public final class Binding {
 
     /// Notes a relation that was found by its name.
     public void names(Relation relation) {
+        statement().context.onRelation().accept(relation);
         privileges.relation(
                 relation, view == null && secured == null && !readsBoundBody, context.schema());
     }

@@ -233,7 +233,7 @@ final class Body implements BodyRunner {
         if (!StatementKinds.hasPlan(statement.tree())) {
             return null;
         }
-        BoundStatement bound = bind((BodyPlan) statement, session.schema(), variables).statement();
+        BoundStatement bound = bindAfterWait((BodyPlan) statement, variables).statement();
         return bound.returnsRows() ? bound.columns() : null;
     }
 
@@ -259,6 +259,11 @@ final class Body implements BodyRunner {
                 (UtilityStatement.Call) call.tree(),
                 bind((BodyPlan) call, schema, variables).statement(),
                 schema);
+    }
+
+    /// Binds a statement. If that fails, it waits for a change of its tables and tries again.
+    private BodyPlan.Bound bindAfterWait(BodyPlan plan, Variables variables) {
+        return transactions.analysis().retrying(() -> bind(plan, session.schema(), variables));
     }
 
     private BodyPlan.Bound bind(BodyPlan plan, Schema schema, Variables variables) {
@@ -413,7 +418,7 @@ final class Body implements BodyRunner {
 
     private BodyPlan.Bound validate(BodyPlan plan, long version, Variables variables) {
         try {
-            BodyPlan.Bound bound = bind(plan, session.schema(), variables);
+            BodyPlan.Bound bound = bindAfterWait(plan, variables);
             if (bound.statement().columns().size() != 1) {
                 int count = bound.statement().columns().size();
                 throw new QuorateException(
@@ -496,7 +501,7 @@ final class Body implements BodyRunner {
     }
 
     private Result runPlanned(BodyPlan plan, Variables variables, int rowsMax, RowSink sink) {
-        RowStatement statement = rowStatement(plan, variables);
+        RowStatement statement = rowStatement(plan, variables, false);
         statement.stopAfter(rowsMax);
         try (StatementResult result = runner.run(statement, false, Forwarding.NONE)) {
             PhysicalPlan physical = Check.present(statement.lastPlan(), "it has run").physical();
@@ -513,9 +518,16 @@ final class Body implements BodyRunner {
         }
     }
 
-    private RowStatement rowStatement(BodyPlan plan, Variables variables) {
+    /// @param isDescribed whether the caller keeps the columns that the statement has now
+    private RowStatement rowStatement(BodyPlan plan, Variables variables, boolean isDescribed) {
         transactions.starter().refreshSchema();
-        BodyPlan.Bound first = bind(plan, session.schema(), variables);
+        BodyPlan.Bound first =
+                transactions
+                        .analysis()
+                        .lockInRoutine(
+                                () -> bind(plan, session.schema(), variables),
+                                BodyPlan.Bound::plannedLocks,
+                                isDescribed);
         @Nullable Object[] values = first.parameters(variables);
         return new RowStatement(
                 schema -> {
@@ -682,7 +694,7 @@ final class Body implements BodyRunner {
     private Opened portalOf(BodyStatement statement, BodyPlan plan, Variables variables) {
         ClientStatements client = bodies.client();
         boolean hasPlan = StatementKinds.hasPlan(statement.tree());
-        RowStatement planned = hasPlan ? rowStatement(plan, variables) : null;
+        RowStatement planned = hasPlan ? rowStatement(plan, variables, true) : null;
         StatementHandle description =
                 hasPlan
                         ? StatementHandle.ofUtility(

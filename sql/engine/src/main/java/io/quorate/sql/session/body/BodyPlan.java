@@ -26,6 +26,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.ReadLocks;
 import io.quorate.sql.type.cast.TypedLiteral;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -182,6 +183,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
         private final List<TypedLiteral> literals;
         private final @Nullable Object[] shapes;
 
+        private @Nullable List<NestedTables.Lock> plannedLocks;
         private @Nullable CompiledPlan generic;
         private @Nullable SimpleExpression simple;
         private boolean isExamined;
@@ -227,6 +229,17 @@ final class BodyPlan implements BodyStatement, BodyExpression {
 
         List<NestedTables.Lock> namedLocks() {
             return PlanLocks.ofNames(statement(), recorded.result().privileges());
+        }
+
+        /// Returns the [#namedLocks] in the modes of a plan.
+        List<NestedTables.Lock> plannedLocks() {
+            if (plannedLocks == null) {
+                plannedLocks =
+                        namedLocks().stream()
+                                .map(lock -> ReadLocks.asPlanned(lock.table(), lock.mode()))
+                                .toList();
+            }
+            return plannedLocks;
         }
 
         /// Checks the privileges of a simple expression, which then serves until names or the role change.

@@ -147,7 +147,13 @@ public final class CopyStatements {
                 bound,
                 schema -> {
                     Relation named = relation(source.name(), schema);
-                    return new CopyIn.Target(named, table(named), columns(source, named));
+                    try {
+                        return new CopyIn.Target(named, table(named), columns(source, named));
+                    } catch (QuorateException error) {
+                        throw session.transactions()
+                                .analysis()
+                                .noteFailure(error, schema, List.of(named.oid()), true);
+                    }
                 });
     }
 
@@ -171,10 +177,9 @@ public final class CopyStatements {
                     ErrorCode.FEATURE_NOT_SUPPORTED, "cannot use \"match\" with HEADER in COPY TO");
         }
         RowStatement query = RowStatement.of(schema -> planQuery(copy.source(), options, schema));
-        RowSource rows =
-                query.planFor(session.schema()).physical().writes()
-                        ? change(query, parent)
-                        : read(query, parent);
+        CompiledPlan first =
+                session.transactions().analysis().retrying(() -> query.planFor(session.schema()));
+        RowSource rows = first.physical().writes() ? change(query, parent) : read(query, parent);
         CompiledPlan plan = Check.present(query.lastPlan(), "it has been planned");
         return new CopyOut(session, plan.physical().columns(), rows, options);
     }

@@ -135,13 +135,9 @@ public final class CachedPlans {
 
     /// @param declared the type OIDs of the parameters, 0 where the statement decides
     public @Nullable StatementHandle find(String sql, int[] declared) {
-        return find(sql, declared, () -> {});
-    }
 
-    /// @param beforeWait runs before it waits for the schema lease
-    public @Nullable StatementHandle find(String sql, int[] declared, Runnable beforeWait) {
         StatementHandle handle = lookUp(sql, declared);
-        return handle != null && renewLease(beforeWait) ? lookUp(sql, declared) : handle;
+        return handle != null && renewLease(() -> {}) ? lookUp(sql, declared) : handle;
     }
 
     private @Nullable StatementHandle lookUp(String sql, int[] declared) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.prepared;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
@@ -10,6 +11,7 @@ import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.monitor.NormalizedStatement;
 import io.quorate.sql.parse.Parser;
@@ -45,6 +47,9 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     private @Nullable SessionLiterals sessionLiterals;
 
     private List<SqlType> parameterTypes = List.of();
+
+    /// Null unless it is bound for the run that follows its Parse, and has inferred a parameter's type.
+    private @Nullable FirstRun firstRun;
 
     // Made when first asked for.
     private int @Nullable [] parameterOids;
@@ -379,6 +384,63 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         return declaredTypes;
     }
 
+    /// Returns the parameter types with which the tree is bound as it was for the present plan.
+    DeclaredParameters typesOfPlan() {
+        return parameterTypes.isEmpty() ? declaredTypes : settledTypes();
+    }
+
+    /// Returns the parameter types for a new plan. Types that were inferred once stay, so that
+    /// bound values keep their meaning, except in a [FirstRun].
+    DeclaredParameters typesForNewPlan() {
+        return firstRun == null ? typesOfPlan() : firstRun.fixedTypes(declaredTypes);
+    }
+
+    /// Takes a plan that was made with [#typesForNewPlan].
+    void replanned(CompiledPlan newPlan, Schema schema, SessionScope session) {
+        List<SqlType> types = newPlan.physical().parameterTypes();
+        if (firstRun != null && !types.equals(parameterTypes)) {
+            if (hasDomains(types, schema)) {
+                // Only a Bind checks the domains inside a value.
+                throw SchemaPin.schemaChanged();
+            }
+            firstRun.readAgain(parameterTypes, types, session.format());
+        }
+        planned(newPlan, session.searchPath());
+    }
+
+    /// Whether it has a plan, which has inferred the type of a parameter.
+    public boolean infersTypes() {
+        List<@Nullable SqlType> declared = declaredTypes.types();
+        for (int i = 0; hasPlan && i < parameterTypes.size(); i++) {
+            if (i >= declared.size() || declared.get(i) == null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Begins a [FirstRun].
+    ///
+    /// @param values as [#values] gives them for `sent`
+    public void beginFirstRun(
+            List<@Nullable ByteSlice> sent, boolean[] binary, @Nullable Object[] values) {
+        firstRun = new FirstRun(parameterTypes, sent, binary, values);
+    }
+
+    public boolean isInFirstRun() {
+        return firstRun != null;
+    }
+
+    /// Gives the parameters the types of the Parse again, which the client may have been told.
+    public void endFirstRun() {
+        if (firstRun != null && !firstRun.parsedTypes().equals(parameterTypes)) {
+            declareParameters(declaredTypes, firstRun.parsedTypes());
+            dropPlan();
+            dropped = null;
+        }
+        firstRun = null;
+    }
+
     /// The types of all parameters, with the domains that were declared.
     public DeclaredParameters settledTypes() {
         return declaredTypes.withTypes(parameterTypes);
@@ -386,8 +448,12 @@ public final class StatementHandle implements Prepared, ScriptStatement {
 
     /// Whether a parameter was declared with a domain, or has one in a field or element.
     public boolean hasDomains(Schema schema) {
-        for (int i = 0; i < parameterTypes.size(); i++) {
-            SqlType type = parameterTypes.get(i);
+        return hasDomains(parameterTypes, schema);
+    }
+
+    private boolean hasDomains(List<SqlType> types, Schema schema) {
+        for (int i = 0; i < types.size(); i++) {
+            SqlType type = types.get(i);
             SqlType scalar = Objects.requireNonNullElse(type.element(), type);
             if (declaredTypes.domainOf(i) != 0
                     || (scalar.hasKnownFields()

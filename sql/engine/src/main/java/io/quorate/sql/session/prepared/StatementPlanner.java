@@ -14,6 +14,7 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.trace.Step;
 import io.quorate.sql.access.AppliedPolicies;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.Binder;
@@ -33,6 +34,8 @@ import io.quorate.sql.exec.cache.CacheBudget;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.plan.PhysicalPlan;
@@ -42,7 +45,9 @@ import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.plancache.PlanSpace;
 import io.quorate.sql.session.plancache.RecordedNames;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.AnalysisLocks;
 import io.quorate.sql.type.SessionFormat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
@@ -65,6 +70,7 @@ public final class StatementPlanner {
     private final Env env;
     private final Clock clock;
     private final SessionScope session;
+    private final AnalysisLocks analysis;
     private final SessionMemory memory;
     private final LongAdder plansMade;
     private final ValuePlans valuePlans;
@@ -93,21 +99,26 @@ public final class StatementPlanner {
         valuePlans = new ValuePlans(session, budget, this::variant);
         this.cache = cache;
         this.session = session;
+        analysis = session.transactions().analysis();
         this.memory = memory;
     }
 
     public StatementHandle prepare(
             String text, Statement statement, DeclaredParameters declaredTypes) {
-        return timed(schema ->
-                StatementHandle.ofRows(
-                        session,
-                        statement,
-                        text,
-                        declaredTypes,
-                        planUnchecked(statement, schema, declaredTypes, OpenLiterals.none())));
+        Function<Schema, StatementHandle> planning =
+                schema ->
+                        StatementHandle.ofRows(
+                                session,
+                                statement,
+                                text,
+                                declaredTypes,
+                                planUnchecked(
+                                        statement, schema, declaredTypes, OpenLiterals.none()));
+        return analysis.retrying(() -> timed(planning));
     }
 
-    /// Prepares a statement that is all of its text, and offers its plan to the cache.
+    /// Prepares a statement that is all of its text, and offers its plan to the cache. Unlike
+    /// [#prepare] it waits for no table after an error, since it may run before the statement's turn.
     ///
     /// @param declared the type OIDs of the parameters, 0 where the statement decides
     public StatementHandle prepareAndCache(String sql, Statement statement, int[] declared) {
@@ -227,7 +238,12 @@ public final class StatementPlanner {
     }
 
     private CompiledPlan variant(CompiledPlan generic, Function<Planner, PhysicalPlan> how) {
-        return optimizing(generic.physical().root(), () -> generic.variant(how.apply(planner())));
+        try {
+            return optimizing(
+                    generic.physical().root(), () -> generic.variant(how.apply(planner())));
+        } catch (QuorateException error) {
+            throw failed(error, generic.privileges(), generic.physical().writes());
+        }
     }
 
     private CompiledPlan optimizing(Object statement, Supplier<CompiledPlan> work) {
@@ -248,13 +264,15 @@ public final class StatementPlanner {
             return known;
         }
         long beganNanos = clock.nanos();
-        boolean isShared = inlined == null && cache.serves(handle, schema);
+        boolean isShared =
+                inlined == null && !handle.isInFirstRun() && cache.serves(handle, schema);
         CachedPlan cached = isShared ? cache.findText(handle) : null;
         OpenLiterals literals = OpenLiterals.none();
         CompiledPlan plan =
                 cached != null
                         ? cached.plan()
-                        : planUnchecked(handle.statement(), schema, declaredOf(handle), literals);
+                        : planUnchecked(
+                                handle.statement(), schema, handle.typesForNewPlan(), literals);
         if (isShared && cached == null) {
             cache.learnText(handle.text(), handle.parameterTypes(), plan, literals);
         }
@@ -273,7 +291,7 @@ public final class StatementPlanner {
         if (cached != null) {
             handle.planned(cached, session.searchPath());
         } else {
-            handle.planned(plan, session.searchPath());
+            handle.replanned(plan, schema, session);
             handle.plannedIn(clock.nanos() - beganNanos);
         }
         return plan;
@@ -345,6 +363,22 @@ public final class StatementPlanner {
 
     /// Throws unless the session's role may run the plan. At an old snapshot it needs the privileges then too.
     public CompiledPlan authorize(CompiledPlan plan) {
+        try {
+            requirePrivileges(plan);
+            return plan;
+        } catch (QuorateException error) {
+            throw failed(error, plan.privileges(), plan.physical().writes());
+        }
+    }
+
+    /// Records an error that a change of the statement's relations may remove, and returns it.
+    private QuorateException failed(
+            QuorateException error, RequiredPrivileges privileges, boolean writes) {
+        List<Long> named = privileges.named().stream().map(RequiredPrivileges.Named::oid).toList();
+        return analysis.noteFailure(error, session.schema(), named, writes);
+    }
+
+    private void requirePrivileges(CompiledPlan plan) {
         Principal principal = session.principal();
         AppliedPolicies policies = plan.privileges().policies();
         if (policies.dependOnRole() && session.settings().require("row_security").equals("off")) {
@@ -363,7 +397,6 @@ public final class StatementPlanner {
                 throw SchemaPin.schemaChanged();
             }
         }
-        return plan;
     }
 
     private static void refuseViews(CompiledPlan plan, Schema schema) {
@@ -380,7 +413,7 @@ public final class StatementPlanner {
         BoundStatement bound = handle.boundFor(schema, session.searchPath(), session.principal());
         if (bound == null) {
             bound =
-                    bind(handle.statement(), schema, declaredOf(handle), OpenLiterals.none())
+                    bind(handle.statement(), schema, handle.typesOfPlan(), OpenLiterals.none())
                             .result()
                             .statement();
             handle.bound(bound);
@@ -430,19 +463,24 @@ public final class StatementPlanner {
     /// Plans a statement that the caller has bound.
     public CompiledPlan compile(Statement statement, Recorded<Binder.Bound> recorded) {
         Binder.Bound bound = recorded.result();
-        return optimizing(
-                statement,
-                () ->
-                        new CompiledPlan(
-                                planner().plan(bound.statement()),
-                                bound.privileges(),
-                                recorded.reads()));
+        try {
+            return optimizing(
+                    statement,
+                    () ->
+                            new CompiledPlan(
+                                    planner().plan(bound.statement()),
+                                    bound.privileges(),
+                                    recorded.reads()));
+        } catch (QuorateException error) {
+            throw failed(error, bound.privileges(), writes(statement));
+        }
     }
 
     /// Binds in the session's scope, and records what is looked up.
     public Recorded<Binder.Bound> bind(
             Statement statement, Schema schema, BiFunction<Binder, BindContext, Binder.Bound> how) {
         memory.statement().plan().release();
+        List<Long> named = new ArrayList<>();
         Function<Schema, Binder.Bound> binding =
                 seen -> {
                     SessionFormat format = session.format();
@@ -451,12 +489,24 @@ public final class StatementPlanner {
                                     seen,
                                     session.searchPath(),
                                     format.withNames(new RecordedNames(format.names(), seen)),
-                                    session.principal());
+                                    session.principal(),
+                                    relation -> named.add(relation.oid()));
                     return planning(statement, () -> how.apply(binder, context));
                 };
-        return session.transactions()
-                .visibleSchema()
-                .resolve(schema, seen -> SchemaReads.record(seen, binding));
+        try {
+            return session.transactions()
+                    .visibleSchema()
+                    .resolve(schema, seen -> SchemaReads.record(seen, binding));
+        } catch (QuorateException error) {
+            throw analysis.noteFailure(error, schema, named, writes(statement));
+        }
+    }
+
+    /// Whether the text shows that a statement changes or locks rows.
+    private static boolean writes(Statement statement) {
+        return statement instanceof DataStatement
+                || (statement instanceof Query query
+                        && (!query.locking().isEmpty() || Binder.changesData(query)));
     }
 
     /// Whether a bound statement has the row-level security policies of the session's role.
@@ -487,10 +537,5 @@ public final class StatementPlanner {
             throw new QuorateException(
                     ErrorCode.INTERNAL_ERROR, "the statement cannot be planned: " + broken, broken);
         }
-    }
-
-    /// Types that were inferred once stay, so that bound values keep their meaning.
-    private static DeclaredParameters declaredOf(StatementHandle handle) {
-        return handle.parameters().isEmpty() ? handle.declaredTypes() : handle.settledTypes();
     }
 }

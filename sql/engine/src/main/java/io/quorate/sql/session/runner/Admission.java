@@ -1,6 +1,7 @@
 package io.quorate.sql.session.runner;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables.Lock;
@@ -9,6 +10,7 @@ import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.sql.session.transaction.AnalysisLocks;
 import io.quorate.sql.session.transaction.SchemaGuard;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionStarter;
@@ -27,6 +29,7 @@ final class Admission {
     private final VisibleSchema visibleSchema;
     private final TransactionStarter starter;
     private final SchemaGuard guard;
+    private final AnalysisLocks analysis;
     private final SessionLocks locks;
     private final Router router;
 
@@ -51,6 +54,7 @@ final class Admission {
         visibleSchema = transactions.visibleSchema();
         starter = transactions.starter();
         guard = transactions.guard();
+        analysis = transactions.analysis();
         locks = transactions.locks();
     }
 
@@ -112,7 +116,15 @@ final class Admission {
         Lock first = null;
         while (true) {
             Schema schema = visibleSchema.schema();
-            CompiledPlan plan = statement.planFor(schema);
+            CompiledPlan plan;
+            try {
+                plan = statement.planFor(schema);
+            } catch (QuorateException error) {
+                if (analysis.awaitAfter(error)) {
+                    continue;
+                }
+                throw error;
+            }
             if (active.readsPast()) {
                 return schema;
             }

@@ -114,14 +114,23 @@ public final class StatementRunner {
 
     /// The rest of [#run]. A statement begins again here after [Restart#NEEDS_LEADER].
     public StatementResult forwardOrRun(RowStatement statement, Forwarding forwarding) {
-        if (forwarding.attempt(visibleSchema.schema(), statement)
-                instanceof ForwardedResult forwarded) {
-            statement.ranBy(forwarded.plan());
-            changedTables = forwarded.plan().physical().changedTables();
-            return forwarded;
+        Schema schema;
+        CompiledPlan plan;
+        try {
+            if (forwarding.attempt(visibleSchema.schema(), statement)
+                    instanceof ForwardedResult forwarded) {
+                statement.ranBy(forwarded.plan());
+                changedTables = forwarded.plan().physical().changedTables();
+                return forwarded;
+            }
+            schema = visibleSchema.schema();
+            plan = statement.planFor(schema);
+        } catch (QuorateException error) {
+            if (transactions.analysis().awaitAfter(error)) {
+                return forwardOrRun(statement, forwarding);
+            }
+            throw error;
         }
-        Schema schema = visibleSchema.schema();
-        CompiledPlan plan = statement.planFor(schema);
         PhysicalPlan physical = plan.physical();
         visibleSchema.requireWritable(physical, physical.kind().name());
         if (plan.mayRunVolatileRoutine() && !physical.writes() && !block.isInRoutine()) {

@@ -76,7 +76,11 @@ public final class Activity {
             startTimeout();
             showQuery(script == null ? text : script);
             SessionLocks locks = session.transactions().locks();
-            claim.beginStatement(locks.mark() > 0 || locks.holdsAdvisoryLocks());
+            // The locks that a Parse has taken for the transaction's first statement do not count.
+            boolean hasBegun =
+                    session.transactions().active().hasSnapshot()
+                            || !locks.holdsOnlyWeakTableLocks();
+            claim.beginStatement((locks.mark() > 0 && hasBegun) || locks.holdsAdvisoryLocks());
         }
     }
 

@@ -370,6 +370,7 @@ public final class ReadLocks {
     void endTransaction() {
         earlierReads.clear();
         isWriter = false;
+        isPlainQuery = false;
         if (hasYieldingLock) {
             locks.setPreferredVictim(false);
         }

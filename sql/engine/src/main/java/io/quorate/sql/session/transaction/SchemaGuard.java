@@ -98,6 +98,12 @@ public final class SchemaGuard {
         return fixed == null && ofCaller != null ? temporary.over(own.over(ofCaller)) : own.known();
     }
 
+    /// False where a snapshot, a calling statement or a running DDL statement fixes the schema.
+    boolean followsChanges() {
+        SchemaTransaction own = active.changes();
+        return fixed == null && ofCaller == null && (own == null || !own.isInStatement());
+    }
+
     private Catalog catalog() {
         return fixed != null ? fixed.catalog() : ofCaller != null ? ofCaller : schemas.catalog();
     }

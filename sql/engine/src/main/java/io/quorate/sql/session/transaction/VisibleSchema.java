@@ -42,6 +42,11 @@ public final class VisibleSchema {
         return guard.schema();
     }
 
+    /// Whether [#schema] follows the changes that other transactions commit.
+    boolean isNewest() {
+        return substitute == null && guard.followsChanges();
+    }
+
     /// Where privileges are looked up: unlike rows, they are never those of an older snapshot.
     public Schema newestSchema() {
         SchemaTransaction changes = active.changes();

@@ -165,7 +165,10 @@ final class Explanations {
         Meter meter = options.measures() ? new Meter(clock) : null;
         PlanReport.Format format = new PlanReport.Format(options.style(), options.json());
         RowPortal portal = portals.openExplained(handle, values, meter, format);
-        CompiledPlan plan = portal.statement().planFor(session.schema());
+        CompiledPlan plan =
+                session.transactions()
+                        .analysis()
+                        .retrying(() -> portal.statement().planFor(session.schema()));
         long planned = clock.getAsLong();
         Map<String, Object> summary = new LinkedHashMap<>();
         if (options.measures()) {

@@ -57,7 +57,11 @@ final class PrepareStatements {
 
         named.add(
                 name,
-                preparing.apply(new DeclaredParameters(types, domains)),
+                session.transactions()
+                        .analysis()
+                        .lockPrepared(
+                                () -> preparing.apply(new DeclaredParameters(types, domains)),
+                                StatementHandle::lastPlan),
                 text,
                 session.transactions().clock().nowMicros(),
                 true);

@@ -54,13 +54,32 @@ public record Interleaving(String name, List<String> setup, List<String> lines) 
         }
     }
 
-    /// A statement, and the data if it is `COPY t FROM STDIN < 1,2 3,4`.
-    record Request(String sql, String copyData) {
+    /// A statement, and how it is sent.
+    sealed interface Request {
+        record Plain(String sql) implements Request {}
+
+        /// `COPY t FROM STDIN < 1,2 3,4`.
+        record Copy(String sql, String data) implements Request {}
+
+        /// `SQL \describe`.
+        record Describe(String sql) implements Request {}
+
+        /// `SQL \bind value|value`.
+        record Bind(String sql, List<String> values) implements Request {}
+
         static Request parse(String statement) {
-            String[] parts = statement.split("(?<=FROM STDIN[^<]{0,80}) < ", 2);
-            return new Request(
-                    parts[0],
-                    parts.length == 1 ? "" : parts[1].replace(',', '\t').replace(' ', '\n') + "\n");
+            String[] parts = statement.split(" \\\\bind ", 2);
+            if (parts.length == 2) {
+                return new Bind(parts[0], List.of(parts[1].split("\\|", -1)));
+            }
+            parts = statement.split(" \\\\describe$", 2);
+            if (parts.length == 2) {
+                return new Describe(parts[0]);
+            }
+            parts = statement.split("(?<=FROM STDIN[^<]{0,80}) < ", 2);
+            return parts.length == 2
+                    ? new Copy(parts[0], parts[1].replace(',', '\t').replace(' ', '\n') + "\n")
+                    : new Plain(statement);
         }
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.PostgresConnection;
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.tests.sim.locks.Interleaving.Request;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -35,6 +37,9 @@ public record PostgresDatabase(PostgresServer server) implements Interleaving.Da
         private final PostgresDatabase postgres;
         private final PostgresConnection connection;
         private CompletableFuture<String> answer = CompletableFuture.completedFuture("");
+
+        /// The text of the unnamed statement if the last request has described it; otherwise empty.
+        private String described = "";
 
         Backend(PostgresDatabase postgres) {
             this.postgres = postgres;
@@ -88,11 +93,24 @@ public record PostgresDatabase(PostgresServer server) implements Interleaving.Da
             }
         }
 
-        private static String execute(PostgresConnection connection, String statements) {
+        private String execute(PostgresConnection connection, String statements) {
             String rows = "";
             for (String statement : statements.split("; ", -1)) {
-                Interleaving.Request request = Interleaving.Request.parse(statement);
-                switch (connection.ask(request.sql(), request.copyData())) {
+                Request request = Request.parse(statement);
+                Answer given =
+                        switch (request) {
+                            case Request.Plain(String sql) -> connection.ask(sql);
+                            case Request.Copy(String sql, String data) -> connection.ask(sql, data);
+                            case Request.Describe(String sql) -> connection.describe(sql);
+                            case Request.Bind(String sql, List<String> values) ->
+                                    connection.execute(sql.equals(described) ? null : sql, values);
+                        };
+                described =
+                        request instanceof Request.Describe(String sql)
+                                        && given instanceof Answer.Rows
+                                ? sql
+                                : "";
+                switch (given) {
                     case Answer.Rows some -> rows = String.join(", ", some.rows());
                     case Answer.Failure failure -> {
                         return "ERROR " + failure.sqlState();

@@ -15,6 +15,7 @@ import io.quorate.sql.api.Client;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
+import io.quorate.tests.sim.locks.Interleaving.Request;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
@@ -138,12 +139,13 @@ public final class SimulatedDatabase implements Interleaving.Database, AutoClose
         return answerOf(() -> {
             List<Object[]> rows = List.of();
             for (String statement : statements.split("; ", -1)) {
-                Interleaving.Request request = Interleaving.Request.parse(statement);
-                if (request.copyData().isEmpty()) {
-                    rows = sql.execute(statement);
-                } else {
-                    sql.copyIn(request.sql(), request.copyData());
-                    rows = List.of();
+                rows = List.of();
+                switch (Request.parse(statement)) {
+                    case Request.Plain(String text) -> rows = sql.execute(text);
+                    case Request.Copy(String text, String data) -> sql.copyIn(text, data);
+                    case Request.Describe(String text) -> sql.describe(text);
+                    case Request.Bind(String text, List<String> values) ->
+                            rows = sql.execute(text, values);
                 }
             }
             return rows;
