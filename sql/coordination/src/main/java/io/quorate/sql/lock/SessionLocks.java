@@ -30,11 +30,11 @@ import java.util.SequencedMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The table locks and advisory locks of one session. Used by the session's thread unless a method says otherwise.
@@ -83,7 +83,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private boolean isDelegate;
 
     /// See [#boundReaderWaits].
-    private LongSupplier readerWaitNanos = () -> 0;
+    private ToLongFunction<TableLockMode> readerWaitNanos = _ -> 0;
 
     /// The session under which its locks and waits are listed.
     private volatile int processId;
@@ -172,8 +172,8 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// Sets how long the session's readers and schema changes wait for those of other sessions.
     /// Without this call its schema changes wait for no reader.
     ///
-    /// @param nanos gives the bound for a wait that begins now, which is below `lock_timeout`
-    public void boundReaderWaits(LongSupplier nanos) {
+    /// @param nanos gives the bound for a wait that begins now in a mode. It is below `lock_timeout`
+    public void boundReaderWaits(ToLongFunction<TableLockMode> nanos) {
         readerWaitNanos = nanos;
     }
 
@@ -220,12 +220,13 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// Takes ALTER on several relations for the transaction, as [#lockAll] does.
     ///
     /// @param waitFor gives the state in which to wait for a relation, once the earlier ones are held
-    public void lockToAlter(List<LockTag> tags, Function<LockTag, Claim.State> waitFor) {
+    public void lockToAlter(List<LockTag> tags, Supplier<Claim.State> waitFor) {
         Map<LockTag, TableLockMode> modes = new LinkedHashMap<>();
         tags.forEach(tag -> modes.put(tag, TableLockMode.ALTER));
         for (Key key : tryInOrder(modes, Scope.TRANSACTION)) {
-            boolean mayAwaitReaders = hasTimedLocks() && readerWaitNanos.getAsLong() > 0;
-            Claim.State state = mayAwaitReaders ? waitFor.apply(key.tag()) : Claim.State.WAITING;
+            boolean mayAwaitReaders =
+                    hasTimedLocks() && readerWaitNanos.applyAsLong(key.mode()) > 0;
+            Claim.State state = mayAwaitReaders ? waitFor.get() : Claim.State.WAITING;
             acquire(key.tag(), key.mode(), Scope.TRANSACTION, state);
         }
     }
@@ -554,7 +555,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         boolean isBounded =
                 state.awaitsReaders()
                         || (state == Claim.State.WAITING && mode == TableLockMode.TIMED_SHARE);
-        return isBounded && !isDelegate ? Math.max(1, readerWaitNanos.getAsLong()) : 0;
+        return isBounded && !isDelegate ? Math.max(1, readerWaitNanos.applyAsLong(mode)) : 0;
     }
 
     private @Nullable Hold holdOf(LockTag tag, TableLockMode mode) {

@@ -24,6 +24,7 @@ import io.quorate.sql.internal.notice.NoticeSender;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
 import io.quorate.sql.internal.replication.ReplicationSession;
+import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.monitor.SessionRecorder;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.parse.Parser;
@@ -558,9 +559,9 @@ public final class SqlSession
 
     // Requests and their ends.
 
-    private long ddlReadWaitNanos() {
+    private long ddlReadWaitNanos(TableLockMode mode) {
         long leftNanos = Math.min(parts.cancels().leftNanos(), transactionTimeout.leftNanos());
-        return session.settings().forStatements().ddlReadWaitNanos(leftNanos);
+        return session.settings().forStatements().ddlReadWaitNanos(leftNanos, mode.isOfReader());
     }
 
     private void noteStatement(String sql) {

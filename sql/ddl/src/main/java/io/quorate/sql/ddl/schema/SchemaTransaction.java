@@ -177,7 +177,6 @@ public final class SchemaTransaction {
         }
         Catalog before = catalog();
         locks.requireValid();
-        locks.beginStatement();
         Mark mark = mark();
         boolean isDone = false;
         isInStatement = true;

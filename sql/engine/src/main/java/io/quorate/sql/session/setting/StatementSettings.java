@@ -36,6 +36,9 @@ public record StatementSettings(
     /// About 30 years, so that a deadline in nanoseconds cannot overflow.
     private static final long TIMEOUT_MILLIS_MAX = 1_000_000_000_000L;
 
+    /// The least time that a wait leaves before a timeout, unless that is over half of the timeout.
+    private static final long MARGIN_NANOS_MIN = 250_000_000;
+
     /// @param value looks up a setting by name
     static StatementSettings of(UnaryOperator<String> value) {
         return new StatementSettings(
@@ -66,18 +69,28 @@ public record StatementSettings(
     }
 
     /// Returns how long a reader and a schema change may wait for each other from now on. The wait
-    /// takes at most half of what a timeout leaves, so that it causes no error.
+    /// ends shortly before a timeout would fail the waiting statement.
     ///
     /// @param leftNanos until the running statement or transaction times out
-    public long ddlReadWaitNanos(long leftNanos) {
-        long nanos = Math.min(TimeUnit.MILLISECONDS.toNanos(ddlReadWaitMillis), leftNanos / 2);
-        // The other side may be an idle connection of the same program, with the same settings.
-        for (long millis : new long[] {lockTimeoutMillis, idleTransactionMillis}) {
-            if (millis > 0) {
-                nanos = Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(millis) / 2);
-            }
+    /// @param isReader whether the reader waits, and not the change
+    public long ddlReadWaitNanos(long leftNanos, boolean isReader) {
+        long nanos = Math.min(TimeUnit.MILLISECONDS.toNanos(ddlReadWaitMillis), shortOf(leftNanos));
+        if (lockTimeoutMillis > 0) {
+            nanos = Math.min(nanos, shortOf(TimeUnit.MILLISECONDS.toNanos(lockTimeoutMillis)));
+        }
+        if (!isReader && idleTransactionMillis > 0) {
+            // The reader may be an idle connection of the same program, with the same settings.
+            nanos = Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(idleTransactionMillis) / 2);
         }
         return nanos;
+    }
+
+    /// Returns a timeout less the time that it keeps for the statement's own work.
+    private static long shortOf(long timeoutNanos) {
+        return timeoutNanos
+                - Math.min(
+                        timeoutNanos - timeoutNanos / 2,
+                        Math.max(timeoutNanos / 10, MARGIN_NANOS_MIN));
     }
 
     /// -1 for no limit.

@@ -72,22 +72,40 @@ class ReaderWaitsTest {
     }
 
     @Test
-    void aTimeoutShortensTheWaitAndFailsNeitherSide() {
-        for (String timeout :
-                List.of(
-                        "lock_timeout",
-                        "statement_timeout",
-                        "transaction_timeout",
-                        "idle_in_transaction_session_timeout")) {
+    void theWaitEndsShortlyBeforeATimeoutAndFailsNeitherSide() {
+        for (String timeout : List.of("lock_timeout", "statement_timeout", "transaction_timeout")) {
             reader.run("BEGIN; TABLE t");
-            migration.send("SET " + timeout + " = '8s'; BEGIN; TRUNCATE t");
-            assertThat(answerAfter(migration, 4)).as(timeout).isEmpty();
+            migration.send("SET " + timeout + " = '10s'; BEGIN; TRUNCATE t");
+            assertThat(answerAfter(migration, 9)).as(timeout).isEmpty();
             migration.run("COMMIT; RESET ALL; BEGIN; TRUNCATE t");
-            reader.send("COMMIT; SET " + timeout + " = '8s'; BEGIN; SELECT count(*) FROM t");
-            assertThat(answerAfter(reader, 4)).as(timeout).isEqualTo("0");
+            reader.send("COMMIT; SET " + timeout + " = '10s'; BEGIN; SELECT count(*) FROM t");
+            assertThat(answerAfter(reader, 9)).as(timeout).isEqualTo("0");
             reader.run("COMMIT; RESET ALL");
             migration.run("COMMIT");
         }
+    }
+
+    @Test
+    void aTimeoutThatDoesNotExpireFailsNoReader() {
+        for (String timeout :
+                List.of(
+                        "statement_timeout = '5s'",
+                        "lock_timeout = '5s'",
+                        "idle_in_transaction_session_timeout = '2s'")) {
+            migration.run("BEGIN; ALTER TABLE t ALTER n SET DEFAULT 1; UPDATE t SET n = 0");
+            reader.send("SET " + timeout + "; BEGIN; TABLE t; INSERT INTO log VALUES (1); COMMIT");
+            assertThat(reader.endsWithin(Duration.ofSeconds(3))).as(timeout).isFalse();
+            migration.run("COMMIT");
+            assertThat(reader.answer()).as(timeout).isEmpty();
+            reader.run("RESET ALL");
+        }
+    }
+
+    @Test
+    void aChangePassesAnIdleReaderBeforeThatTimesOut() {
+        reader.run("BEGIN; TABLE t");
+        migration.send("SET idle_in_transaction_session_timeout = '8s'; TRUNCATE t");
+        assertThat(answerAfter(migration, 4)).isEmpty();
     }
 
     @Test
@@ -176,10 +194,10 @@ class ReaderWaitsTest {
     }
 
     @Test
-    void aChangeThatHoldsATableAndKeepsReadsValidWaitsForNoReader() {
+    void aChangeThatWaitsForNoReaderCausesNoDeadlock() {
         for (String held : List.of("ALTER TABLE u ADD x int", "UPDATE u SET n = 2")) {
             reader.run("BEGIN; TABLE t");
-            migration.run("BEGIN; " + held);
+            migration.run("BEGIN; SET LOCAL ddl_read_wait = 0; " + held);
             migration.send("ALTER TABLE t ALTER n SET DEFAULT 1; DELETE FROM log; COMMIT");
             migration.endsWithin(Duration.ofSeconds(2));
             assertThat(atOnce(reader, "UPDATE t SET n = 1; UPDATE u SET n = 1; COMMIT"))
