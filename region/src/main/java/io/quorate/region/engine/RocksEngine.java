@@ -135,6 +135,8 @@ public final class RocksEngine implements StorageEngine {
                                         errors.home()::freeBytes,
                                         () -> isStopping));
         families = own(owned, new ColumnFamilies(db, errors.home(), handles, history, opener));
+        // RocksDB shares a batch's insert hint between a memtable's keys and its range deletions.
+        // The hint is safe only while no batch holds both, so each range is deleted on its own.
         unlogged =
                 own(
                         owned,
