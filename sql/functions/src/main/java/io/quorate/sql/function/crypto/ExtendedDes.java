@@ -15,7 +15,7 @@ final class ExtendedDes {
     static final int ROUNDS_MAX = (1 << 24) - 1;
 
     /// `_`, four digits of rounds and four of salt.
-    private static final Pattern SETTING = Pattern.compile("_(\\p{ASCII}{4})(\\p{ASCII}{4})");
+    private static final Pattern SETTING = Pattern.compile("(?s)_(.{4})(.{4})");
 
     private static final int[] KEY_CHOICE = {
         57, 49, 41, 33, 25, 17, 9, 1, 58, 50, 42, 34, 26, 18, 10, 2, 59, 51, 43, 35, 27, 19, 11, 3,
@@ -51,6 +51,7 @@ final class ExtendedDes {
 
     private ExtendedDes() {}
 
+    /// @param setting has one character for each byte, and so has the result
     static String hash(byte[] password, String setting) {
         Matcher parts = SETTING.matcher(setting);
         if (!parts.lookingAt()) {

@@ -1,5 +1,8 @@
 package io.quorate.sql.function.crypto;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -10,7 +13,6 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.commons.codec.digest.Md5Crypt;
 import org.apache.commons.codec.digest.UnixCrypt;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
@@ -27,8 +29,6 @@ final class PasswordHashes {
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     private static final Pattern BCRYPT =
             Pattern.compile("\\$(2[aby])\\$(0[4-9]|[12]\\d|3[01])\\$([./A-Za-z0-9]{22})");
-    private static final Pattern MD5_OR_DES =
-            Pattern.compile("\\$1\\$[./A-Za-z0-9]{1,8}|[./A-Za-z0-9]{2}");
 
     private PasswordHashes() {}
 
@@ -108,16 +108,28 @@ final class PasswordHashes {
         if (salt.startsWith("$5$") || salt.startsWith("$6$")) {
             return ShaCrypt.hash(context, password, salt);
         }
-        if (salt.startsWith("_")) {
-            return ExtendedDes.hash(password, salt);
+        // The older algorithms take any bytes as their salt, so each character here is one byte.
+        String hash = olderHash(password, new String(salt.getBytes(UTF_8), ISO_8859_1));
+        return new String(hash.getBytes(ISO_8859_1), UTF_8);
+    }
+
+    /// As in PostgreSQL, a setting without a known prefix is the salt of traditional DES.
+    private static String olderHash(byte[] password, String setting) {
+        if (setting.startsWith("_")) {
+            return ExtendedDes.hash(password, setting);
         }
-        Matcher other = MD5_OR_DES.matcher(salt);
-        if (!other.lookingAt()) {
+        if (setting.startsWith(Md5Crypt.PREFIX)) {
+            return Md5Crypt.hash(password, setting);
+        }
+        if (setting.startsWith("$2$")) {
+            throw CryptoFailure.CRYPT_FAILED.error();
+        }
+        if (setting.length() < 2 || setting.startsWith("$2a$") || setting.startsWith("$2x$")) {
             throw FunctionErrors.invalidParameter("invalid salt");
         }
-        return salt.startsWith("$")
-                ? Md5Crypt.md5Crypt(password, other.group())
-                : UnixCrypt.crypt(password, other.group());
+        String salt = setting.substring(0, 2);
+        String digits = CryptDigits.format(CryptDigits.parse(salt), 2);
+        return salt + UnixCrypt.crypt(password, digits).substring(2);
     }
 
     private static String translate(String text, String from, String to) {

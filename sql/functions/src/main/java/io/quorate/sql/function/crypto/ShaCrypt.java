@@ -87,6 +87,12 @@ final class ShaCrypt {
 
         byte[] ofPassword = sequence(digest, password, password.length);
         byte[] ofSalt = sequence(digest, salt, 16 + Byte.toUnsignedInt(hash[0]));
+        return mix(digest, hash, ofPassword, ofSalt, rounds);
+    }
+
+    /// Runs the rounds that SHA-crypt has in common with [Md5Crypt].
+    static byte[] mix(Digest digest, byte[] first, byte[] ofPassword, byte[] ofSalt, int rounds) {
+        byte[] hash = first;
         byte[] nothing = {};
         for (int round = 0; round < rounds; round++) {
             Cancellation.step();
