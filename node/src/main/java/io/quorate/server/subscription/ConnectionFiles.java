@@ -5,6 +5,9 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.sql.internal.replication.DriverOptions;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,7 +29,11 @@ public final class ConnectionFiles {
     private static final String FIELD = "((?:[^:\\\\]++|\\\\.)*+)";
 
     /// `host:port:database:user:password`.
-    private static final Pattern PASSWORD_LINE = Pattern.compile(FIELD + (":" + FIELD).repeat(4));
+    private static final Pattern PASSWORD_LINE =
+            Pattern.compile(FIELD + (":" + FIELD).repeat(4), Pattern.DOTALL);
+
+    /// Stands for bytes that are not UTF-8. No valid text decodes to a lone surrogate.
+    private static final String MALFORMED = "\uD800";
 
     private ConnectionFiles() {}
 
@@ -76,7 +83,7 @@ public final class ConnectionFiles {
             String line = lines.get(at);
             if (!line.isEmpty() && !line.startsWith("#")) {
                 String[] pair = line.split("=", 2);
-                if (pair.length < 2 || pair[0].equals("service")) {
+                if (pair.length < 2 || pair[0].equals("service") || isMalformed(line)) {
                     throw failure("line %d of %s is not valid".formatted(at + 1, file));
                 }
                 options.putIfAbsent(pair[0], pair[1]);
@@ -120,6 +127,9 @@ public final class ConnectionFiles {
         if (found.stream().distinct().count() > 1) {
             throw new IOException("it must give all hosts the same password");
         }
+        if (found.getFirst().filter(ConnectionFiles::isMalformed).isPresent()) {
+            throw new IOException("the password is not in UTF-8");
+        }
         return found.getFirst();
     }
 
@@ -139,15 +149,27 @@ public final class ConnectionFiles {
     }
 
     private static String unescaped(String field) {
-        return field.replaceAll("\\\\(.)", "$1");
+        return field.replaceAll("(?s)\\\\(.)", "$1");
     }
 
+    private static boolean isMalformed(String text) {
+        return text.codePoints().anyMatch(each -> each == MALFORMED.charAt(0));
+    }
+
+    /// Reads a file as UTF-8. As in libpq, comments and unused lines may have any bytes.
     private static List<String> lines(Path file) throws IOException {
         if (Files.size(file) > FILE_BYTES_MAX || !Files.isRegularFile(file)) {
             throw new IOException(
                     file + " is not a regular file of at most " + FILE_BYTES_MAX + " bytes");
         }
-        return Files.readAllLines(file);
+        return StandardCharsets.UTF_8
+                .newDecoder()
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .replaceWith(MALFORMED)
+                .decode(ByteBuffer.wrap(Files.readAllBytes(file)))
+                .toString()
+                .lines()
+                .toList();
     }
 
     private static QuorateException failure(String message) {

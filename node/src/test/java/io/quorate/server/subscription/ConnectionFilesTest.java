@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.sql.internal.replication.ConnectionString;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,22 @@ final class ConnectionFilesTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         assertThat(resolve("host=a passfile=" + file)).containsOnlyKeys("host");
         assertThat(Connections.translated(url, Map.of())).startsWith(url).doesNotContain("secret");
+    }
+
+    @Test
+    void bytesThatAreNotUtf8MatterOnlyInAValueThatIsUsed() throws IOException {
+        Path file = Files.createTempFile(directory, "passwords", "");
+        Files.writeString(file, "# café\nb:*:*:*:secreté\n", StandardCharsets.ISO_8859_1);
+        Files.writeString(file, "a:*:*:*:é\u2028\\\u2028\r\n", StandardOpenOption.APPEND);
+        assertThat(resolve("host=a passfile=" + file)).containsEntry("password", "é\u2028\u2028");
+        assertThat(resolve("host=b passfile=" + file)).containsOnlyKeys("host");
+
+        Files.writeString(
+                directory.resolve("services"),
+                "[shop]\n# café\nhost=a\n[other]\npassword=secreté\n",
+                StandardCharsets.ISO_8859_1);
+        assertThat(resolve("service=shop")).isEqualTo(Map.of("host", "a"));
+        assertRefused("service=other", "line 5");
     }
 
     private void assertRefused(String text, String reason) {
