@@ -48,14 +48,22 @@ final class CertificateWatch {
         boolean isDue = now.isAfter(nextWarning) && now.plus(WARNING_PERIOD).isAfter(current);
         if (isDue || (isExpired && !wasExpired)) {
             nextWarning = now.plus(WARNING_INTERVAL);
-            log.warn("renew the node certificate with `quorate cert` expiry={}", current);
+            log.warn(
+                    "renew the node certificate with `quorate cert`, or the authority in ca.crt or client-ca.crt expiry={}",
+                    current);
             Events.warning(env, "certificate", describe(isExpired ? "expired at" : "expires at"));
         }
         wasExpired = isExpired;
     }
 
     private String describe(String predicate) {
-        return "the certificate of node " + env.node().value() + " " + predicate + " " + expiry;
+        return "the certificate of node "
+                + env.node().value()
+                + " "
+                + predicate
+                + " "
+                + expiry
+                + " (the earliest date of its certificates and authorities)";
     }
 
     private Instant now() {

@@ -7,7 +7,6 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -20,7 +19,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.CallbackHandler;
@@ -88,20 +86,12 @@ public final class ClientTlsFactory extends LibPQFactory {
         }
     }
 
-    private static TrustManager[] trustOf(Properties properties)
-            throws PSQLException, IOException, GeneralSecurityException {
+    private static TrustManager[] trustOf(Properties properties) throws PSQLException, IOException {
         if (!SslMode.of(properties).verifyCertificate()) {
             return new TrustManager[] {new NonValidatingFactory.NonValidatingTM()};
         }
-        KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
-        roots.load(null, null);
-        for (X509Certificate root :
-                PemFiles.certificates(fileOf(properties, "sslrootcert", "root.crt"))) {
-            roots.setCertificateEntry("root " + roots.size(), root);
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(roots);
-        return trust.getTrustManagers();
+        Path roots = fileOf(properties, "sslrootcert", "root.crt");
+        return new TrustManager[] {new AuthorityTrust(PemFiles.certificates(roots))};
     }
 
     private static Path fileOf(Properties properties, String option, String defaultName) {

@@ -12,17 +12,20 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x500.RDN;
@@ -86,7 +89,8 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
         return inUse().clients().identify(chain.toArray(X509Certificate[]::new), admitsNodes);
     }
 
-    /// When the node's or the server's certificate, or one that they depend on, expires.
+    /// When the node's or the server's certificate, one that they depend on, or an authority of
+    /// clients expires.
     public Instant expiry() {
         return reloadIfChanged().expiry();
     }
@@ -164,10 +168,16 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
         X509Certificate[] chain = chainIn(CERTIFICATE_FILE);
         PrivateKey key = PemFiles.key(directory.resolve(KEY_FILE), chain[0]);
         try {
-            NodeTrust trust = new NodeTrust(trustIn(authorities));
+            NodeTrust trust = new NodeTrust(new AuthorityTrust(authorities));
             trust.checkClientTrusted(chain, key.getAlgorithm());
             trust.checkServerTrusted(chain, "UNKNOWN");
-            ClientTrust clients = new ClientTrust(trust, clientAuthorities());
+            List<X509Certificate> ofClients =
+                    isPresent(CLIENT_AUTHORITY_FILE)
+                            ? List.of(chainIn(CLIENT_AUTHORITY_FILE))
+                            : List.of();
+            ClientTrust clients =
+                    new ClientTrust(
+                            trust, ofClients.isEmpty() ? null : new AuthorityTrust(ofClients));
             boolean hasServerCertificate =
                     isPresent(SERVER_CERTIFICATE_FILE) || isPresent(SERVER_KEY_FILE);
             X509Certificate[] served =
@@ -176,14 +186,16 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
                     hasServerCertificate
                             ? PemFiles.key(directory.resolve(SERVER_KEY_FILE), served[0])
                             : key;
+            List<Instant> expiries = new ArrayList<>(expiriesOf(ofClients));
+            expiries.add(expiryOf(chain, authorities));
             // Public chains may end in an expired certificate that clients do not need.
-            Instant servedExpiry = served[0].getNotAfter().toInstant();
+            expiries.add(served[0].getNotAfter().toInstant());
             return new Loaded(
                     contextOf(key, chain, trust),
                     contextOf(servedKey, served, clients),
                     clients,
                     hasServerCertificate,
-                    Collections.min(List.of(expiryOf(chain, authorities), servedExpiry)));
+                    Collections.min(expiries));
         } catch (GeneralSecurityException invalid) {
             throw new IOException(
                     "%s is not a valid node certificate of %s: %s"
@@ -203,13 +215,6 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
         return PemFiles.certificates(directory.resolve(name)).toArray(X509Certificate[]::new);
     }
 
-    private @Nullable X509TrustManager clientAuthorities()
-            throws GeneralSecurityException, IOException {
-        return isPresent(CLIENT_AUTHORITY_FILE)
-                ? trustIn(PemFiles.certificates(directory.resolve(CLIENT_AUTHORITY_FILE)))
-                : null;
-    }
-
     private static SSLContext contextOf(PrivateKey key, X509Certificate[] chain, TrustManager trust)
             throws GeneralSecurityException, IOException {
         char[] noPassword = {};
@@ -223,16 +228,15 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
         return context;
     }
 
-    private static X509TrustManager trustIn(List<X509Certificate> authorities)
-            throws GeneralSecurityException, IOException {
-        KeyStore trusted = KeyStore.getInstance("JKS");
-        trusted.load(null, null);
-        for (X509Certificate authority : authorities) {
-            trusted.setCertificateEntry("authority " + trusted.size(), authority);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(trusted);
-        return (X509TrustManager) factory.getTrustManagers()[0];
+    /// Returns the time at which each authority ends. A renewed one has several certificates.
+    private static Collection<Instant> expiriesOf(List<X509Certificate> authorities) {
+        return authorities.stream()
+                .collect(
+                        Collectors.toMap(
+                                X509Certificate::getSubjectX500Principal,
+                                each -> each.getNotAfter().toInstant(),
+                                BinaryOperator.maxBy(Comparator.<Instant>naturalOrder())))
+                .values();
     }
 
     private static Instant expiryOf(X509Certificate[] chain, List<X509Certificate> authorities) {

@@ -75,10 +75,16 @@ class NodeLivenessTest {
             QuorateNode first, QuorateNode third, Connection observer) throws SQLException {
         AtomicReference<Instant> expiry = new AtomicReference<>(Instant.EPOCH);
         third.monitor().watchCertificate(expiry::get);
-        await(observer, "problems", "null", "null", "the certificate of node 3 has expired");
+        await(
+                observer,
+                "problems",
+                "null",
+                "null",
+                "the certificate of node 3 has expired, or an authority that it trusts");
         Health health = first.monitor().overview(1).health();
         assertThat(health.level()).isEqualTo(Level.DEGRADED);
-        assertThat(health.details()).contains("The certificate of node 3 has expired.");
+        assertThat(health.details())
+                .contains("The certificate of node 3 has expired, or an authority that it trusts.");
 
         expiry.set(Instant.parse("9999-01-01T00:00:00Z"));
         await(observer, "problems", "null", "null", "null");

@@ -47,7 +47,10 @@ public record Diagnosis(ClusterHealth health) {
         }
         disconnectedPeers(node).forEach(peer -> problems.add(brokenLink(node, peer)));
         if (host != null && host.isCertificateExpired()) {
-            problems.add("the certificate of " + name(node) + " has expired");
+            problems.add(
+                    "the certificate of "
+                            + name(node)
+                            + " has expired, or an authority that it trusts");
         }
         return problems;
     }
