@@ -67,7 +67,8 @@ final class Authentication {
                     .withHint(
                             "Connect with sslmode=verify-full or sslmode=require, or start the node with --plaintext-clients=any.");
         }
-        if (logins.authenticate(attempt, verifier -> exchange(verifier, reply)) == null) {
+        if (logins.authenticate(attempt, verifier -> exchange(verifier, reply), channel::isActive)
+                == null) {
             return false;
         }
         if (signature != null) {

@@ -8,6 +8,7 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.codec.ReplyWriter;
 import io.quorate.pgwire.message.FrontendMessage;
+import io.quorate.sql.api.BackupWire;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.ResultColumn;
@@ -282,10 +283,11 @@ final class PgConnection implements Client {
         if (startup.minor() > 0 || !unknown.isEmpty()) {
             reply.negotiateProtocol(unknown);
         }
-        if (!authentication.run(login, reply)) {
+        settings.putAll(StartupOptions.parse(startup.parameters().get("options")));
+        if (!authentication.run(
+                settings.containsKey(BackupWire.SETTING) ? login.asBackup() : login, reply)) {
             return null;
         }
-        settings.putAll(StartupOptions.parse(startup.parameters().get("options")));
         if (ReplicationSession.LOGICAL.equals(
                 startup.parameters().get(ReplicationSession.SETTING))) {
             settings.put(ReplicationSession.SETTING, ReplicationSession.LOGICAL);

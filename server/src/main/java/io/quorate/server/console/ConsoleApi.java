@@ -237,9 +237,8 @@ public final class ConsoleApi implements Function<Request, Response> {
                             .authenticate(
                                     new LoginAttempt(user, database, request.origin()),
                                     verifier ->
-                                            () ->
-                                                    !password.isEmpty()
-                                                            && verifier.matches(password));
+                                            () -> !password.isEmpty() && verifier.matches(password),
+                                    null);
             Login login =
                     new Login(
                             user,

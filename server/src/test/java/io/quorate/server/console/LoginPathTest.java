@@ -16,6 +16,7 @@ import io.quorate.server.node.QuorateNode;
 import io.quorate.server.security.CertificateAuthority;
 import io.quorate.server.security.ClientTlsFactory;
 import io.quorate.server.security.NodeCertificates;
+import io.quorate.sql.api.BackupWire;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,6 +33,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -123,6 +126,76 @@ final class LoginPathTest {
         assertThat(run(admin, "SELECT r::text FROM pg_hba_file_rules r"))
                 .containsExactly(
                         "(1,host,{all},{all},::1,ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff,md5,,)");
+    }
+
+    @Test
+    void aTextWithoutARuleIsRefusedAndChangesNothing() throws SQLException {
+        setRules("host all all ::1/128 md5");
+        for (String text :
+                List.of(
+                        "# the office\\nhost all ann all md5",
+                        "# a\rhost all ann all md5\r",
+                        ",")) {
+            assertThatThrownBy(() -> setRules(text))
+                    .hasFieldOrPropertyWithValue("SQLState", "22023")
+                    .hasMessageContaining("has no rule");
+        }
+        assertThatThrownBy(() -> setRules("\uFEFF# a\nhost all all all md5"))
+                .hasMessageContainingAll("\"<U+FEFF>\"", "byte order mark");
+        assertThatThrownBy(() -> setRules("host\u00A0all all all md5"))
+                .hasMessageContaining("host<U+00A0>all");
+        assertThat(verdict(ANN)).contains("no pg_hba.conf entry");
+        setRules(" \n");
+        assertThat(verdict(ANN)).isEqualTo("ann");
+    }
+
+    @Test
+    void rulesForReplicationConfineBackups() throws SQLException {
+        String password = "user=quorate&password=secret";
+        setRules("host all all all md5\nhost replication ann all reject");
+        assertThat(backupVerdict(password)).isEmpty();
+        setRules("host other all all md5");
+        assertThat(backupVerdict(password)).contains("no pg_hba.conf entry");
+
+        setRules(
+                """
+                host all all all md5
+                host replication quorate 127.0.0.7/32 md5
+                host replication all all reject
+                """);
+        assertThat(backupVerdict(password)).contains("rejects replication connection");
+        assertThat(backupVerdict(password + "&localSocketAddress=127.0.0.7")).isEmpty();
+        assertThat(verdict(password)).isEqualTo("quorate");
+
+        Path holder = directory.resolve("superuser");
+        assertThat(cert("--client=quorate", "--client-out=" + holder)).isZero();
+        String certificate = "user=quorate" + key(holder, "client");
+        setRules("host all all all md5\nhostssl replication all all cert");
+        assertThat(backupVerdict(password + "&sslmode=require"))
+                .contains("requires a valid client certificate");
+        assertThat(backupVerdict(certificate)).isEmpty();
+        setRules("hostssl all all all cert\nhost replication all all md5");
+        assertThat(backupVerdict(certificate)).isEmpty();
+        assertThat(backupVerdict(password)).isEmpty();
+    }
+
+    @Test
+    void aRightPasswordIsAcceptedBesideAPoolWithAnOldOne() {
+        String source = "&localSocketAddress=127.0.0.8";
+        String old = "user=ann&password=old" + source;
+        for (int i = 0; i < 9; i++) {
+            assertThat(verdict(old)).contains("password authentication failed");
+        }
+        List<CompletableFuture<String>> verdicts =
+                IntStream.range(0, 16)
+                        .mapToObj(i ->
+                                CompletableFuture.supplyAsync(
+                                        () -> verdict(i % 4 == 3 ? ANN + source : old),
+                                        Thread::startVirtualThread))
+                        .toList();
+        assertThat(verdicts.stream().map(CompletableFuture::join))
+                .filteredOn(each -> !each.contains("password authentication failed"))
+                .containsExactly("ann", "ann", "ann", "ann");
     }
 
     @Test
@@ -303,6 +376,16 @@ final class LoginPathTest {
     private static String verdict(String options) {
         try (Connection connection = connect(options)) {
             return run(connection, "SELECT current_user").getFirst();
+        } catch (SQLException refused) {
+            return refused.getMessage();
+        }
+    }
+
+    /// Returns the error with which a connection for a backup is refused, or an empty text.
+    private static String backupVerdict(String options) {
+        String asBackup = "&assumeMinServerVersion=15&options=-c%20" + BackupWire.SETTING + "=on";
+        try (Connection _ = connect(options + asBackup)) {
+            return "";
         } catch (SQLException refused) {
             return refused.getMessage();
         }

@@ -12,6 +12,7 @@ import io.quorate.sql.backup.Backups;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.session.service.LoginPolicy;
 import io.quorate.sql.session.service.Logins;
 import java.util.Map;
 import java.util.Objects;
@@ -50,7 +51,9 @@ record ClientAdmission(
 
     private Session openForBackup(RoleDescriptor user) {
         Runnable authorize = () -> requireSuperuser(user);
+        String rulesAtLogin = LoginPolicy.textOfRules(schemas.catalog());
         authorize.run();
+        LoginPolicy.confirm(rulesAtLogin, schemas.catalog());
         slots.acquire(true);
         return new BackupSession(
                 schemas.env(),

@@ -8,14 +8,21 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Slows password guessing down by the client's address. Thread-safe.
 ///
 /// An attempt waits before its password is checked, so neither parallel attempts nor a short timeout gain anything. Many
 /// applications may share an address, so a user whose last attempt from it succeeded is exempt. Users who keep failing,
 /// like a pool with an old password, wait in a queue of their own, so that they cannot crowd the others out.
+///
+/// A right password cannot be told from a guess before its turn, so a long queue refuses nobody. It moves faster
+/// instead, up to a fixed rate, and clients that leave give up their places. The limit on sockets bounds its length.
 public final class LoginThrottle {
     /// The cluster setting that turns the throttle off.
     public static final String SETTING = "login_throttle";
@@ -24,7 +31,15 @@ public final class LoginThrottle {
     private static final int FREE_FAILURES = 5;
     private static final long FIRST_DELAY_NANOS = 62_500_000L;
     private static final int DOUBLINGS_MAX = 4;
-    private static final long WAIT_NANOS_MAX = 5_000_000_000L;
+
+    /// An attempt that has waited this long follows its predecessor after [#SPACING_NANOS_MIN].
+    private static final long OVERDUE_NANOS = 3_000_000_000L;
+
+    private static final long SPACING_NANOS_MIN = 100_000_000L;
+
+    /// The most attempts in a queue whose departure cannot be seen. Each holds a thread of the HTTP port.
+    private static final int UNWATCHED_MAX = 16;
+
     private static final long FORGET_NANOS = 60_000_000_000L;
     private static final int ADDRESSES_MAX = 10_000;
     private static final int USERS_PER_ADDRESS_MAX = 64;
@@ -69,8 +84,22 @@ public final class LoginThrottle {
         }
     }
 
+    /// An attempt's place in a queue.
+    private static final class Place {
+        final Turns queue;
+        final long sinceNanos;
+        final boolean isWatched;
+
+        Place(Turns queue, long sinceNanos, boolean isWatched) {
+            this.queue = queue;
+            this.sinceNanos = sinceNanos;
+            this.isWatched = isWatched;
+        }
+    }
+
     /// A queue of attempts, spaced by the number of recent failures.
     private static final class Turns {
+        private final SequencedSet<Place> waiting = new LinkedHashSet<>();
         private int failures;
         private long failedNanos;
         private long lastTurnNanos;
@@ -90,18 +119,39 @@ public final class LoginThrottle {
             failedNanos = now;
         }
 
-        /// Returns how long to wait.
-        long reserve(long now) {
-            if (failures < FREE_FAILURES || isForgotten(now)) {
-                return 0;
-            }
-            long spacingNanos = FIRST_DELAY_NANOS << (failures - FREE_FAILURES);
-            long waitNanos = Math.max(0, lastTurnNanos + spacingNanos - now);
-            if (waitNanos > WAIT_NANOS_MAX) {
+        Place enter(long now, boolean isWatched) {
+            if (!isWatched
+                    && waiting.stream().filter(each -> !each.isWatched).count() >= UNWATCHED_MAX) {
                 throw new QuorateException(ErrorCode.TOO_MANY_CONNECTIONS, TOO_MANY)
                         .withHint("Try again in a few seconds.");
             }
-            lastTurnNanos = now + waitNanos;
+            Place place = new Place(this, now, isWatched);
+            waiting.add(place);
+            return place;
+        }
+
+        boolean isThrottled(long now) {
+            return failures >= FREE_FAILURES && !isForgotten(now);
+        }
+
+        /// Takes the attempt's turn and returns 0, or returns the time until its next try.
+        long tryTurn(Place place, long now) {
+            if (!isThrottled(now)) {
+                return 0;
+            }
+            if (!waiting.getFirst().equals(place)) {
+                return SPACING_NANOS_MIN;
+            }
+            long sinceTurnNanos = now - lastTurnNanos;
+            long regularNanos = (FIRST_DELAY_NANOS << (failures - FREE_FAILURES)) - sinceTurnNanos;
+            long overdueNanos =
+                    Math.max(
+                            OVERDUE_NANOS - (now - place.sinceNanos),
+                            SPACING_NANOS_MIN - sinceTurnNanos);
+            long waitNanos = Math.clamp(Math.min(regularNanos, overdueNanos), 0, SPACING_NANOS_MIN);
+            if (waitNanos == 0) {
+                lastTurnNanos = now;
+            }
             return waitNanos;
         }
     }
@@ -110,11 +160,26 @@ public final class LoginThrottle {
         this.env = env;
     }
 
-    /// Waits until a password from this address may be checked. Throws TOO_MANY_CONNECTIONS if too many wait already.
-    public void awaitTurn(SocketAddress client, String user) {
-        long waitNanos = reserve(client, user);
-        if (waitNanos > 0) {
-            env.tasks().sleepNanos(waitNanos);
+    /// Waits until a password from this address may be checked. Returns false if the client leaves first.
+    ///
+    /// @param isConnected null if the protocol cannot tell. Throws TOO_MANY_CONNECTIONS if too many such clients wait already
+    public boolean awaitTurn(
+            SocketAddress client, String user, @Nullable BooleanSupplier isConnected) {
+        Place place = enter(client, user, isConnected != null);
+        if (place == null) {
+            return true;
+        }
+        try {
+            while (isConnected == null || isConnected.getAsBoolean()) {
+                long waitNanos = tryTurn(place);
+                if (waitNanos == 0) {
+                    return true;
+                }
+                env.tasks().sleepNanos(waitNanos);
+            }
+            return false;
+        } finally {
+            leave(place);
         }
     }
 
@@ -135,11 +200,24 @@ public final class LoginThrottle {
         }
     }
 
-    private synchronized long reserve(SocketAddress client, String user) {
+    /// Returns null if the attempt need not wait.
+    private synchronized @Nullable Place enter(
+            SocketAddress client, String user, boolean isWatched) {
         Source source = sources.get(hostOf(client));
-        return source == null || source.knownUsers.contains(user)
-                ? 0
-                : source.turnsOf(user).reserve(env.clock().nanos());
+        if (source == null || source.knownUsers.contains(user)) {
+            return null;
+        }
+        Turns queue = source.turnsOf(user);
+        long now = env.clock().nanos();
+        return queue.isThrottled(now) ? queue.enter(now, isWatched) : null;
+    }
+
+    private synchronized long tryTurn(Place place) {
+        return place.queue.tryTurn(place, env.clock().nanos());
+    }
+
+    private synchronized void leave(Place place) {
+        place.queue.waiting.remove(place);
     }
 
     private static Object hostOf(SocketAddress client) {

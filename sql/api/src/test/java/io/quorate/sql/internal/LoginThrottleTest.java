@@ -9,6 +9,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -41,27 +43,66 @@ class LoginThrottleTest {
 
     @Test
     void parallelGuessesShareTheRate() {
+        List<String> ends = guessInParallel(100, () -> true);
+        world.runFor(Duration.ofMillis(2_900));
+        assertThat(ends).hasSizeBetween(2, 3);
+        world.runFor(Duration.ofSeconds(7));
+        assertThat(ends).hasSizeLessThanOrEqualTo(3 + 70);
+        world.runFor(Duration.ofSeconds(30));
+        assertThat(ends).hasSize(100).containsOnly("checked");
+    }
+
+    @Test
+    void onlyAFewClientsWaitWhoseDepartureCannotBeSeen() {
+        List<String> ends = guessInParallel(20, null);
+        world.runFor(Duration.ofSeconds(10));
+        assertThat(ends).hasSize(20).containsOnly("checked", "53300");
+        assertThat(ends).filteredOn("checked"::equals).hasSize(16);
+    }
+
+    @Test
+    void clientsThatLeaveGiveUpTheirPlaces() {
+        AtomicBoolean isConnected = new AtomicBoolean(true);
+        List<String> ends = guessInParallel(200, isConnected::get);
+        world.runFor(Duration.ofMillis(500));
+        isConnected.set(false);
+        world.runFor(Duration.ofMillis(200));
+        assertThat(ends).hasSize(200).containsOnly("left");
+        assertThat(attempt("127.0.0.1", "admin", true)).isLessThanOrEqualTo(SECOND * 11 / 10);
+    }
+
+    @Test
+    void aRightPasswordWaitsBrieflyBesideAPoolOfTheSameUser() {
+        for (int i = 0; i < 20; i++) {
+            world.env().tasks().start("pool", () -> failForever("shop"));
+        }
+        for (int i = 0; i < 20; i++) {
+            world.runFor(Duration.ofSeconds(2));
+            assertThat(attempt("127.0.0.1", "shop", true)).isLessThan(SECOND * 6);
+        }
+    }
+
+    /// Returns the list to which each guess adds its outcome.
+    private List<String> guessInParallel(int guesses, BooleanSupplier isConnected) {
         for (int i = 0; i < 10; i++) {
             attempt("127.0.0.1", "admin", false);
         }
         List<String> ends = new ArrayList<>();
-        for (int i = 0; i < 20; i++) {
-            world.env()
-                    .tasks()
-                    .start(
-                            "guess",
-                            () -> {
-                                try {
-                                    throttle.awaitTurn(from("127.0.0.1"), "admin");
-                                    ends.add("checked");
-                                } catch (QuorateException refused) {
-                                    ends.add(refused.code().sqlState());
-                                }
-                            });
+        Runnable guess =
+                () -> {
+                    try {
+                        ends.add(
+                                throttle.awaitTurn(from("127.0.0.1"), "admin", isConnected)
+                                        ? "checked"
+                                        : "left");
+                    } catch (QuorateException refused) {
+                        ends.add(refused.code().sqlState());
+                    }
+                };
+        for (int i = 0; i < guesses; i++) {
+            world.env().tasks().start("guess", guess);
         }
-        world.runFor(Duration.ofSeconds(10));
-        assertThat(ends).hasSize(20).containsOnly("checked", "53300");
-        assertThat(ends).filteredOn("checked"::equals).hasSizeBetween(4, 6);
+        return ends;
     }
 
     @Test
@@ -78,12 +119,8 @@ class LoginThrottleTest {
 
     private void failForever(String user) {
         while (true) {
-            try {
-                throttle.awaitTurn(from("127.0.0.1"), user);
-                throttle.record(from("127.0.0.1"), user, false);
-            } catch (QuorateException refused) {
-                assertThat(refused.code().sqlState()).isEqualTo("53300");
-            }
+            throttle.awaitTurn(from("127.0.0.1"), user, () -> true);
+            throttle.record(from("127.0.0.1"), user, false);
             world.env().tasks().sleepNanos(SECOND / 4);
         }
     }
@@ -94,7 +131,7 @@ class LoginThrottleTest {
         world.run(
                 world.env(),
                 () -> {
-                    throttle.awaitTurn(from(host), user);
+                    throttle.awaitTurn(from(host), user, () -> true);
                     throttle.record(from(host), user, isRight);
                 });
         return world.nowNanos() - began;

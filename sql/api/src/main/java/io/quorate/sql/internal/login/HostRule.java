@@ -51,10 +51,19 @@ public record HostRule(
 
     /// @param isMemberOf whether the attempt's user is a member of the role with a given name
     boolean matches(LoginAttempt attempt, Predicate<String> isMemberOf) {
+        return matchesClient(attempt, isMemberOf)
+                && databases.stream().anyMatch(each -> namesDatabase(each, attempt, isMemberOf));
+    }
+
+    boolean isForReplication() {
+        return databases.stream().anyMatch(each -> each.isKeyword("replication"));
+    }
+
+    /// Whether all fields except the databases match.
+    boolean matchesClient(LoginAttempt attempt, Predicate<String> isMemberOf) {
         ClientOrigin origin = attempt.origin();
         return (type == Type.HOST || origin.isEncrypted() == (type == Type.HOSTSSL))
                 && (range == null || range.contains(origin.address().getAddress()))
-                && databases.stream().anyMatch(each -> namesDatabase(each, attempt, isMemberOf))
                 && users.stream().anyMatch(each -> namesUser(each, attempt.user(), isMemberOf));
     }
 
@@ -64,7 +73,7 @@ public record HostRule(
             case "all" -> true;
             case "sameuser" -> attempt.database().equals(attempt.user());
             case "samerole", "samegroup" -> isMemberOf.test(attempt.database());
-            // Stands for physical replication. A logical one is matched by its database.
+            // Stands for backups. Logical replication is matched by its database.
             case "replication" -> false;
             default -> token.text().equals(attempt.database());
         };

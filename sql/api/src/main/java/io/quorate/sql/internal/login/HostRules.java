@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The value of the cluster setting `hba_rules`: lines in the syntax of `pg_hba.conf`.
@@ -23,6 +23,7 @@ public record HostRules(String text, List<HostRule> rules) {
     public static final HostRules NONE = new HostRules("", List.of());
 
     private static final int CHARS_MAX = 256 << 10;
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Z}&&[^ \\t]]");
 
     /// Throws INVALID_PARAMETER_VALUE for the first bad line, with its number.
     public static HostRules parse(String text) {
@@ -41,6 +42,10 @@ public record HostRules(String text, List<HostRule> rules) {
                 line.deleteCharAt(line.length() - 1).append(lines[next++]);
             }
             try {
+                if (line.toString().startsWith("\uFEFF")) {
+                    throw new IllegalArgumentException(
+                            "it begins with the byte order mark \"\uFEFF\"; save the file without one");
+                }
                 Deque<List<Token>> fields = fieldsOf(line.toString());
                 if (!fields.isEmpty()) {
                     rules.add(ruleOf(number, fields));
@@ -49,25 +54,34 @@ public record HostRules(String text, List<HostRule> rules) {
                 throw new QuorateException(
                                 ErrorCode.INVALID_PARAMETER_VALUE,
                                 "invalid line %d of \"%s\": %s"
-                                        .formatted(number, SETTING, bad.getMessage()))
-                        .withDetail("The line is: " + line.toString().strip());
+                                        .formatted(
+                                                number,
+                                                SETTING,
+                                                visible(String.valueOf(bad.getMessage()))))
+                        .withDetail("The line is: " + visible(line.toString().strip()));
             }
         }
         return new HostRules(text, List.copyOf(rules));
     }
 
-    /// Reports what is valid but probably not what its author wants.
-    public void warn(Consumer<String> warnings) {
-        if (rules.isEmpty() && !text.isBlank()) {
-            warnings.accept("\"" + SETTING + "\" has no rule, so it restricts no login");
+    /// Checks a new value of the setting. Unlike [#parse], which also reads the values that earlier
+    /// releases stored, it refuses a text that is not blank and yet has no rule.
+    public static void checkNew(String text) {
+        if (parse(text).rules().isEmpty() && !text.isBlank()) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_PARAMETER_VALUE,
+                            "\"" + SETTING + "\" has no rule, so it would admit every login")
+                    .withHint(
+                            "Only a line feed ends a comment, and \\n stands for one only in E'...'. To remove all rules, run ALTER SYSTEM RESET hba_rules.");
         }
-        for (HostRule rule : rules) {
-            if (rule.databases().stream().anyMatch(each -> each.isKeyword("replication"))) {
-                warnings.accept(
-                        "\"replication\" in line %d matches nothing: logical replication is matched by its database"
-                                .formatted(rule.line()));
-            }
-        }
+    }
+
+    /// Returns the first rule for `replication` that matches a backup's client, or null if none does.
+    public @Nullable HostRule findForBackup(LoginAttempt attempt, Predicate<String> isMemberOf) {
+        return rules.stream()
+                .filter(rule -> rule.isForReplication() && rule.matchesClient(attempt, isMemberOf))
+                .findFirst()
+                .orElse(null);
     }
 
     /// Returns the first rule that matches, or null if none does.
@@ -83,6 +97,13 @@ public record HostRules(String text, List<HostRule> rules) {
     /// Returns the word by which rules name a constant of [HostRule].
     public static String keyword(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /// Replaces the characters that a terminal does not show by their code points.
+    private static String visible(String text) {
+        return INVISIBLE
+                .matcher(text)
+                .replaceAll(found -> "<U+%04X>".formatted(found.group().codePointAt(0)));
     }
 
     /// Splits a line at blanks. A comma directly after a word continues its field.

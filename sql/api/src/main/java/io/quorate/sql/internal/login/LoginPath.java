@@ -50,7 +50,12 @@ public final class LoginPath {
     }
 
     /// Returns the proof that the client has given, or null if it has left. Throws its refusal.
-    public @Nullable Proof authenticate(LoginAttempt attempt, PasswordExchange exchange) {
+    ///
+    /// @param isConnected whether the client is still there; null if its protocol cannot tell
+    public @Nullable Proof authenticate(
+            LoginAttempt attempt,
+            PasswordExchange exchange,
+            @Nullable BooleanSupplier isConnected) {
         Proof proof = policy.apply(attempt);
         if (!(proof instanceof Proof.Password(ScramVerifier verifier))) {
             return proof;
@@ -60,8 +65,8 @@ public final class LoginPath {
             return null;
         }
         InetSocketAddress address = attempt.origin().address();
-        if (throttles.getAsBoolean()) {
-            throttle.awaitTurn(address, attempt.user());
+        if (throttles.getAsBoolean() && !throttle.awaitTurn(address, attempt.user(), isConnected)) {
+            return null;
         }
         boolean isRight = check.getAsBoolean();
         throttle.record(address, attempt.user(), isRight);

@@ -19,6 +19,7 @@ import io.quorate.sql.internal.login.LoginAttempt;
 import io.quorate.sql.internal.login.Proof;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,8 +55,13 @@ public final class LoginPolicy {
         if (rules.rules().isEmpty()) {
             return Proof.of(logins.verifier(attempt.user()));
         }
-        HostRule rule =
-                rules.find(attempt, membershipsOf(attempt.user(), catalog.schema(Catalog.SHARED)));
+        Predicate<String> isMemberOf =
+                membershipsOf(attempt.user(), catalog.schema(Catalog.SHARED));
+        HostRule rule = rules.find(attempt, isMemberOf);
+        HostRule forBackup = attempt.isBackup() ? rules.findForBackup(attempt, isMemberOf) : null;
+        if (forBackup != null) {
+            return proofForBackup(forBackup, rule, attempt);
+        }
         if (rule == null) {
             throw refused("no pg_hba.conf entry for " + describe(attempt))
                     .withHint("The cluster setting hba_rules holds the rules.");
@@ -100,6 +106,25 @@ public final class LoginPolicy {
             parsed = rules;
         }
         return rules;
+    }
+
+    /// Applies a rule for `replication`. Release 0.6.0 judged a backup by its database alone, so a
+    /// certificate that suffices there still stands in for the password.
+    ///
+    /// @param ofDatabase the rule that matches the database; null if none does
+    private Proof proofForBackup(
+            HostRule rule, @Nullable HostRule ofDatabase, LoginAttempt attempt) {
+        if (rule.method() == Method.REJECT) {
+            throw refused("pg_hba.conf rejects replication connection for " + describe(attempt))
+                    .withHint(
+                            "The rules for \"replication\" in hba_rules apply to backups and restores.");
+        }
+        boolean isCertified =
+                ofDatabase != null
+                        && ofDatabase.method() == Method.CERT
+                        && attempt.origin().certificate() instanceof Certificate.OfClient client
+                        && client.commonName().equals(attempt.user());
+        return isCertified ? new Proof.Certificate() : proofUnder(rule, attempt);
     }
 
     private Proof proofUnder(HostRule rule, LoginAttempt attempt) {

@@ -103,7 +103,7 @@ interface ValueRule {
     /// Accepts lines in the syntax of `pg_hba.conf`, and keeps them as they are written.
     static ValueRule hostRules() {
         return input -> {
-            HostRules.parse(input.value()).warn(input.warnings());
+            HostRules.checkNew(input.value());
             return input.value();
         };
     }
