@@ -156,7 +156,7 @@ public final class Binder {
     }
 
     /// The query of a materialized view.
-    public Bound bindWithPrivileges(StoredQuery query, BindContext context) {
+    public Bound bindMaterialized(StoredQuery query, BindContext context) {
         Binding binding = binding(context).ofStored(query);
         BoundStatement bound = query(binding, (Query) Parser.parseStatement(query.sql()));
         return new Bound(bound, binding.privileges());

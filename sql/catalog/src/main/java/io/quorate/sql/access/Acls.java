@@ -36,7 +36,16 @@ public final class Acls {
     /// The grants in force, those on columns too.
     public static List<Grant> grants(Schema schema, Securable object) {
         List<Grant> explicit = explicit(schema, object.oid());
-        return explicit != null ? explicit : usual(object.kind(), owner(schema, object.oid()));
+        if (explicit != null) {
+            return explicit;
+        }
+        long owner = owner(schema, object.oid());
+        // All roles of a session share its temporary schema.
+        return object.kind() == Kind.SCHEMA && object.isTemporary()
+                ? List.of(
+                        grant(RightsDescriptor.PUBLIC, owner, Kind.SCHEMA.rights()),
+                        grant(owner, owner, Kind.SCHEMA.rights()))
+                : usual(object.kind(), owner);
     }
 
     /// Null if the object has the [usual][#usual] ones. Grants on dropped columns are left out.

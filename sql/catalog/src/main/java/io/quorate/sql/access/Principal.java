@@ -2,7 +2,6 @@ package io.quorate.sql.access;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -128,18 +127,7 @@ public final class Principal {
     }
 
     public boolean owns(Securable object) {
-        return isSuperuser
-                || object.isTemporary()
-                || inherited.contains(Acls.owner(schema, object.oid()));
-    }
-
-    /// Returns the role that code runs as when it must run as an object's owner. A temporary object
-    /// has no recorded owner, so its code runs as this role.
-    public long effectiveOwnerOf(long object, Schema current) {
-        return current.object(object) instanceof CatalogObject.InSchema member
-                        && Schema.isTemporary(member.schema())
-                ? oid
-                : Acls.owner(current, object);
+        return isSuperuser || inherited.contains(Acls.owner(schema, object.oid()));
     }
 
     public void requireOwner(Securable object) {
@@ -166,7 +154,7 @@ public final class Principal {
 
     /// On the column or on its whole relation.
     public boolean hasOnColumn(Right right, Securable object, int column) {
-        if (isSuperuser || object.isTemporary()) {
+        if (isSuperuser) {
             return true;
         }
         for (Grant grant : Acls.grants(schema, object)) {

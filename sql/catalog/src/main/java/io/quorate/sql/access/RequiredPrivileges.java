@@ -89,9 +89,9 @@ public final class RequiredPrivileges {
         return policies;
     }
 
-    /// Whose privileges a view's query needs: its owner's, as a rule. A temporary view has no owner but the session.
+    /// Whose privileges a view's query needs: its owner's, as a rule. 
     public static long readerOf(ViewDescriptor view) {
-        return view.isSecurityInvoker() || Schema.isTemporary(view.schema()) ? INVOKER : view.oid();
+        return view.isSecurityInvoker() ? INVOKER : view.oid();
     }
 
     /// Throws INSUFFICIENT_PRIVILEGE. The owners of views are checked for a superuser too.

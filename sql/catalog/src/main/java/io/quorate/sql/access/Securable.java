@@ -130,7 +130,7 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                 .toList();
     }
 
-    /// The objects that have owners and are not temporary, each table followed by its partitions in shared storage.
+    /// The objects that have owners, each table followed by its partitions in shared storage.
     public static List<Securable> withPartitions(Stream<CatalogObject> objects, Schema schema) {
         List<Securable> all = new ArrayList<>();
         objects.filter(object -> !(object instanceof CastDescriptor))
@@ -140,7 +140,6 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                         schema.partsOf(table).forEach(each -> all.add(of(each)));
                     }
                 });
-        all.removeIf(Securable::isTemporary);
         return all;
     }
 
@@ -188,7 +187,7 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                         0);
     }
 
-    /// A temporary object has no stored owner: it belongs to its session, whatever role that has.
+    /// Whether it is the session's temporary schema, or an object in that schema.
     public boolean isTemporary() {
         return Schema.isTemporary(kind == Kind.SCHEMA ? name : namespace);
     }

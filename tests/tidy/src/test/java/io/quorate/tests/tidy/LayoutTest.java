@@ -61,6 +61,22 @@ class LayoutTest {
                     "io.quorate.embedded",
                     "io.quorate.sim");
 
+    /// The ways to evaluate stored expressions outside of a client's own statement, and the only
+    /// classes that may use them. `BuildPlan`, `RowFilters` and `ServiceFactory` (for ANALYZE) evaluate
+    /// without a session, where no user's code can run. `firstRowAsCaller` validates the checks that
+    /// the running statement adds.
+    private static final Map<String, Set<String>> STORED_CODE =
+            Map.of(
+                    "RowConversion.<init>", Set.of("StoredCode", "BuildPlan"),
+                    "ComputedColumns.<init>", Set.of("StoredCode", "BuildPlan", "RowFilters"),
+                    "Binder.conversion", Set.of("StoredCode"),
+                    "Binder.revalidation", Set.of("StoredCode"),
+                    "Binder.bindMaterialized", Set.of("StoredCode"),
+                    "Binder.generatedOf", Set.of("StoredCode", "RowFilters", "ServiceFactory"),
+                    "SessionRoles.restricted", Set.of("StoredCode"),
+                    "StatementPlanner.planForSystem", Set.of("SchemaChange", "StatementPlanner"),
+                    "DdlSession.firstRowAsCaller", Set.of("ConstraintChanges", "DomainChanges"));
+
     private static JavaClasses classes;
 
     @BeforeAll
@@ -192,6 +208,22 @@ class LayoutTest {
             }
         }
         assertThat(wrong).isEmpty();
+    }
+
+    /// Code that evaluates a stored expression by itself would run it with the session's role.
+    @Test
+    void storedCodeRunsThroughOneClass() {
+        Map<String, Set<String>> callers = new TreeMap<>();
+        for (JavaClass from : classes) {
+            for (var access : from.getCodeUnitAccessesFromSelf()) {
+                String target = access.getTargetOwner().getSimpleName() + "." + access.getName();
+                if (STORED_CODE.containsKey(target)) {
+                    callers.computeIfAbsent(target, _ -> new TreeSet<>())
+                            .add(from.getName().replaceAll(".*\\.|\\$.*", ""));
+                }
+            }
+        }
+        assertThat(callers).containsExactlyInAnyOrderEntriesOf(STORED_CODE);
     }
 
     @Test

@@ -197,7 +197,6 @@ public final class PolicyChanges {
     }
 
     private TableDescriptor supported(TableDescriptor table, int position) {
-        // It has no owner, and all roles of its session have all rights on it.
         if (changes.temporary().has(table)) {
             throw DdlErrors.unsupported("row-level security on a temporary table", position);
         }

@@ -200,15 +200,15 @@ final class GrantTargets {
                 .anyMatch(right -> principal.mayGrant(right, object, 0));
     }
 
-    /// An object that has an owner, which a temporary one has not.
+    /// An object that can get another owner, or a schema that can have default privileges.
     static Securable object(ObjectKind kind, QualifiedName name, DdlSession session) {
         Securable object = find(kind, name, session);
         if (session.changes().known().systemView(object.oid()) != null) {
             throw DdlErrors.unsupported("another owner of a system catalog", name.position());
         }
-        if (object.isTemporary()) {
+        if (object.isTemporary() && object.kind() == Kind.SCHEMA) {
             throw DdlErrors.unsupported(
-                    "an owner or a default privilege for a temporary object", name.position());
+                    "an owner or a default privilege for the temporary schema", name.position());
         }
         return object;
     }

@@ -45,13 +45,6 @@ public final class Grants {
         for (Securable object : objects) {
             Schema schema = changes.known();
             Map<Integer, Set<Right>> wanted = wanted(object, schema);
-            if (object.isTemporary()) {
-                // Every role of its session has all privileges on it, so a GRANT holds already.
-                if (statement.revoke()) {
-                    warn(true, object, 0);
-                }
-                continue;
-            }
             long owner = Acls.owner(schema, object.oid());
             List<Grant> before = Acls.grants(schema, object);
             AclEditor acl = new AclEditor(before, owner, schema);

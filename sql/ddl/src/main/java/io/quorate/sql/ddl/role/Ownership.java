@@ -61,7 +61,8 @@ public final class Ownership {
         }
         Schema others = committed.schema(after.databaseOid());
         for (Securable object : Securable.changed(before, after)) {
-            if (after.rights(object.oid()) != null) {
+            if (after.rights(object.oid()) != null
+                    || (object.isTemporary() && object.kind() == Kind.SCHEMA)) {
                 continue;
             }
             // Without its record an object would fall to the superuser, and a view run with those
@@ -87,7 +88,9 @@ public final class Ownership {
                     made != null && Securable.privilegesOf(made) == null
                             ? null
                             : DefaultPrivileges.of(object, role, after);
-            if (owner != RoleDirectory.SUPERUSER || grants != null) {
+            // A function may create a temporary object inside another role's CREATE TABLE AS,
+            // which would adopt an object without a record.
+            if (owner != RoleDirectory.SUPERUSER || grants != null || object.isTemporary()) {
                 changes.put(new RightsDescriptor(object.oid(), owner, grants));
             }
         }
@@ -141,9 +144,7 @@ public final class Ownership {
             return;
         }
         for (SequenceDescriptor sequence : schema.sequencesOf(object)) {
-            if (!Schema.isTemporary(sequence.schema())) {
-                move(sequence.oid(), to, changes);
-            }
+            move(sequence.oid(), to, changes);
         }
         if (schema.object(object) instanceof TypeDescriptor type) {
             schema.companionsOf(type).forEach(each -> move(each.oid(), to, changes));
@@ -319,7 +320,8 @@ public final class Ownership {
             Schema schema, long role, boolean withDatabases, DdlSession session) {
         Map<Long, String> lines = new TreeMap<>();
         for (Securable object : Securable.owned(schema)) {
-            if (object.kind() == Kind.DATABASE && !withDatabases) {
+            // Temporary objects keep no role, since those of other sessions cannot be seen.
+            if ((object.kind() == Kind.DATABASE && !withDatabases) || object.isTemporary()) {
                 continue;
             }
             String name =

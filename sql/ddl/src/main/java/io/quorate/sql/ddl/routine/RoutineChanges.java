@@ -150,16 +150,8 @@ public final class RoutineChanges {
                         made.returnsSet(),
                         made.body(),
                         made.attributes());
-        put(routine);
-        return routine;
-    }
-
-    private void put(RoutineDescriptor routine) {
-        // A temporary object has no owner to run as.
-        if (routine.attributes().isSecurityDefiner() && Schema.isTemporary(routine.schema())) {
-            throw DdlErrors.unsupported("SECURITY DEFINER for a temporary function", 0);
-        }
         changes.put(routine);
+        return routine;
     }
 
     private @Nullable RoutineDescriptor sameSignature(RoutineDescriptor routine) {
@@ -173,7 +165,7 @@ public final class RoutineChanges {
         if (routine.kind() == RoutineDescriptor.Kind.AGGREGATE) {
             throw isAggregate(routine.name());
         }
-        put(
+        changes.put(
                 routine.withAttributes(
                         new RoutineClauses(clauses, session)
                                 .applyTo(
@@ -223,7 +215,7 @@ public final class RoutineChanges {
         privileges.alter(Securable.of(routine), action);
         switch (action) {
             case AlterAction.OwnerTo change ->
-                    Ownership.change(lasting(routine).oid(), change.owner(), session);
+                    Ownership.change(Securable.of(routine).oid(), change.owner(), session);
             case AlterAction.RenameTo rename ->
                     rename(routine.withName(routine.schema(), rename.name().text()));
             case AlterAction.SetSchema set -> {
@@ -382,13 +374,6 @@ public final class RoutineChanges {
             session.principal()
                     .requireOnSchema(RightsDescriptor.Right.USAGE, name.qualifier().getLast());
         }
-    }
-
-    private static Securable lasting(RoutineDescriptor routine) {
-        if (Schema.isTemporary(routine.schema())) {
-            throw DdlErrors.unsupported("an owner for a temporary object", 0);
-        }
-        return Securable.of(routine);
     }
 
     private static QuorateException isAggregate(String name) {

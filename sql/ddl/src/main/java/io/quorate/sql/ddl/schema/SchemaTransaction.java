@@ -362,6 +362,10 @@ public final class SchemaTransaction {
     }
 
     public void put(RightsDescriptor rights) {
+        if (temporary.hasObject(rights.object())) {
+            temporary.change(objects -> objects.with(rights));
+            return;
+        }
         if (AvailableExtension.withFunction(
                         rights.object(), catalog().database(temporary.database()))
                 != null) {

@@ -44,6 +44,9 @@ public final class TemporaryObjects {
 
     private @Nullable Picture picture;
 
+    /// The last result of [#withRightsIn]. An older snapshot has the other picture meanwhile.
+    private @Nullable Picture ofRights;
+
     /// The last result of [#sharedIn], for which each statement asks many times.
     private @Nullable Schema lastShared;
 
@@ -101,6 +104,10 @@ public final class TemporaryObjects {
         return objects.tables().containsKey(oid)
                 || objects.views().containsKey(oid)
                 || objects.sequences().containsKey(oid);
+    }
+
+    boolean hasObject(long oid) {
+        return current.objects().descriptor(oid) != null;
     }
 
     /// Whether one is a sequence with CACHE, whose values no other node could keep for the session.
@@ -163,8 +170,22 @@ public final class TemporaryObjects {
         return last.whole();
     }
 
+    /// As [#over(Catalog)], for looking up owners and privileges in the newest catalog.
+    public Schema withRightsIn(Catalog catalog) {
+        SchemaObjects objects = current.objects();
+        if (objects == SchemaObjects.NONE) {
+            return sharedIn(catalog);
+        }
+        Picture last = ofRights;
+        if (last == null || last.shared() != catalog || last.objects() != objects) {
+            last = new Picture(catalog, objects, over(catalog));
+            ofRights = last;
+        }
+        return last.whole();
+    }
+
     /// The session's database in a catalog, without its temporary objects.
-    public Schema sharedIn(Catalog catalog) {
+    private Schema sharedIn(Catalog catalog) {
         Schema last = lastShared;
         if (last == null || last.catalog() != catalog || last.databaseOid() != database) {
             last = catalog.schema(database);
@@ -277,6 +298,7 @@ public final class TemporaryObjects {
         queries.retain(current.objects());
         if (current == NOTHING) {
             picture = null;
+            ofRights = null;
             indexes.clear();
         }
         memory.force(committedBytes);

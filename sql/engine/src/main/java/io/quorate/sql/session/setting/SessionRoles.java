@@ -204,7 +204,7 @@ public final class SessionRoles {
 
     /// As [#asDefiner], for the role that owns an object.
     public <T> T asOwnerOf(Schema schema, long object, Supplier<T> work) {
-        return asDefiner(principal().effectiveOwnerOf(object, schema), work);
+        return asDefiner(schema.ownerOf(object), work);
     }
 
     /// Whether the setting of this name chooses a role.

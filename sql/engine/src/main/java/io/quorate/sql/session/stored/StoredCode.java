@@ -4,7 +4,6 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
-import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession.Author;
@@ -46,17 +45,12 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
 
     /// An object that the schema lacks has no owner to lend privileges.
     private static long ownerOf(long object, Schema schema) {
-        if (schema.object(object) instanceof CatalogObject.InSchema member
-                && Schema.isTemporary(member.schema())) {
-            return -2;
-        }
         return schema.object(object) == null && schema.relation(object) == null
                 ? Principal.NOBODY
                 : schema.ownerOf(object);
     }
 
-    private <T extends @Nullable Object> T as(long role, Supplier<T> work) {
-        long owner = role == -2 ? session.principal().oid() : role;
+    private <T extends @Nullable Object> T as(long owner, Supplier<T> work) {
         if (session.roles().isRestrictedTo(owner)) {
             return work.get();
         }
@@ -78,7 +72,7 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
     /// Binds the query of a materialized view, which has to be started and read inside [#asOwnerOf].
     public Binder.Bound queryOf(TableDescriptor view, BindContext names) {
         Check.that(session.roles().restriction() != null, "a stored query runs as its owner");
-        return binder.bindWithPrivileges(
+        return binder.bindMaterialized(
                 Check.present(view.query(), "it is materialized").definition(), names);
     }
 
@@ -170,9 +164,8 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
 
     /// Only a role with the owner's privileges can have written a change of the table itself.
     private boolean isCallers(Author author, TableDescriptor table, Schema schema) {
-        long owner = ownerOf(table.oid(), schema);
         return author == Author.CALLER
-                && (owner == -2 || session.principal().hasPrivilegesOf(owner));
+                && session.principal().hasPrivilegesOf(ownerOf(table.oid(), schema));
     }
 
     private BindContext names(Schema schema) {

@@ -52,7 +52,7 @@ public final class VisibleSchema {
         SchemaTransaction changes = active.changes();
         return changes != null && changes.isOpen()
                 ? (substitute != null ? schema() : changes.known())
-                : temporary.sharedIn(schemas.catalog());
+                : temporary.withRightsIn(schemas.catalog());
     }
 
     /// Runs work for which [#schema] is another catalog's.

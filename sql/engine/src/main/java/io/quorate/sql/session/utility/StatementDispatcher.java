@@ -10,6 +10,7 @@ import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.online.JobSession;
@@ -418,12 +419,19 @@ public final class StatementDispatcher implements ClientStatements {
         if (tag != null) {
             return tag;
         }
+        SchemaObjects temporary = transactions.temporary().mark().objects();
         String done =
-                runner.changeSchema(() ->
-                        statement instanceof UtilityStatement.Rebuild rebuild
-                                ? DdlStatements.keepingRowTypes(
-                                        ddl, () -> integrity(ddl).rebuild(rebuild))
-                                : services.ddlStatements().run(statement, ddl));
+                runner.changeSchema(() -> {
+                    String result =
+                            statement instanceof UtilityStatement.Rebuild rebuild
+                                    ? DdlStatements.keepingRowTypes(
+                                            ddl, () -> integrity(ddl).rebuild(rebuild))
+                                    : services.ddlStatements().run(statement, ddl);
+                    if (transactions.temporary().mark().objects() != temporary) {
+                        session.roles().requireUnrestricted("change temporary objects");
+                    }
+                    return result;
+                });
         ddl.replanPendingChecks();
         return done;
     }
