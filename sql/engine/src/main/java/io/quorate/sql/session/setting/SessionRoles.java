@@ -55,6 +55,8 @@ public final class SessionRoles {
         users.put(login.name(), login.oid());
         settings.declare(USER, login.name(), input -> acceptUser(input.value()));
         settings.declare(ROLE, NONE, input -> acceptRole(input.value()));
+        settings.guardRoleResetsWith(
+ name -> requireUnrestricted("set parameter \"" + name + "\""));
         settings.askForSuperuser(() -> principal().isSuperuser());
         settings.askForReaderOfAll(() ->
                 principal().hasPrivilegesOf(RoleDirectory.READ_ALL_SETTINGS)

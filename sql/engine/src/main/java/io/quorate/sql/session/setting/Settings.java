@@ -107,6 +107,7 @@ public final class Settings {
     private long derivedVersion;
     private boolean hasSetTransactionTimeout;
     private BooleanSupplier isSuperuser = () -> false;
+    private Consumer<String> roleResetGuard = _ -> {};
     private BooleanSupplier isStandby = () -> false;
     private BooleanSupplier readsAll = () -> false;
     private BooleanSupplier hasVectorExtension = () -> false;
@@ -172,6 +173,11 @@ public final class Settings {
 
     void askForSuperuser(BooleanSupplier answer) {
         isSuperuser = answer;
+    }
+
+    /// @param guard takes the name of a role setting, and throws if RESET must not change it now
+    void guardRoleResetsWith(Consumer<String> guard) {
+        roleResetGuard = guard;
     }
 
     void askForReaderOfAll(BooleanSupplier answer) {
@@ -483,6 +489,8 @@ public final class Settings {
         String key = key(name);
         if (value != null) {
             authorize(name, value);
+        } else if (SessionRoles.isRoleSetting(key)) {
+            roleResetGuard.accept(key);
         } else {
             authorizeReset(name);
         }
