@@ -13,6 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// - A caller that lacks the owner's privileges, a *foreign* one, must not choose what the code
 ///   does.
 public final class RestrictedOperation {
+    /// What the code runs for.
+    public enum Purpose {
+        /// A statement that maintains the object. Changing the role fails.
+        MAINTENANCE,
+
+        /// The writes of a subscription. PostgreSQL lets their triggers change the role, so that
+        /// succeeds, but the owner's privileges still apply.
+        SUBSCRIPTION
+    }
+
+    private final Purpose purpose;
     private final long owner;
     private final boolean guardsSession;
 
@@ -24,7 +35,8 @@ public final class RestrictedOperation {
     /// @param login the role that the session has authenticated as
     /// @param outer the operation in which this one begins
     RestrictedOperation(
-            long owner, Principal caller, long login, @Nullable RestrictedOperation outer) {
+            long owner, Purpose purpose, Principal caller, long login, @Nullable RestrictedOperation outer) {
+ this.purpose = purpose;
         this.owner = owner;
         guardsSession =
                 owner != caller.oid() || owner != login || (outer != null && outer.guardsSession);
@@ -36,7 +48,11 @@ public final class RestrictedOperation {
         foreignCallers = foreign;
     }
 
-    long owner() {
+    boolean refusesRoleChanges() {
+ return purpose == Purpose.MAINTENANCE;
+}
+
+ long owner() {
         return owner;
     }
 

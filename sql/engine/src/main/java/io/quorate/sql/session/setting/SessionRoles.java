@@ -56,7 +56,7 @@ public final class SessionRoles {
         settings.declare(USER, login.name(), input -> acceptUser(input.value()));
         settings.declare(ROLE, NONE, input -> acceptRole(input.value()));
         settings.guardRoleResetsWith(
- name -> requireUnrestricted("set parameter \"" + name + "\""));
+ this::refuseRoleReset);
         settings.askForSuperuser(() -> principal().isSuperuser());
         settings.askForReaderOfAll(() ->
                 principal().hasPrivilegesOf(RoleDirectory.READ_ALL_SETTINGS)
@@ -109,12 +109,12 @@ public final class SessionRoles {
 
     /// Runs an owner's stored code as a [RestrictedOperation], and restores the settings that it
     /// changes.
-    public <T extends @Nullable Object> T restricted(long owner, Supplier<T> work) {
+    public <T extends @Nullable Object> T restricted(long owner, RestrictedOperation.Purpose purpose, Supplier<T> work) {
         Principal caller = principal();
         Long before = substitute;
         RestrictedOperation outer = restriction;
         RestrictedOperation operation =
-                new RestrictedOperation(owner, caller, authenticated, outer);
+                new RestrictedOperation(owner, purpose, caller, authenticated, outer);
         Settings.Mark mark = settings.mark();
         restriction = operation;
         try {
@@ -260,13 +260,19 @@ public final class SessionRoles {
         return Principal.of(newest.get(), sessionUser()).maySetRole(role.oid());
     }
 
+    private void refuseRoleReset(String setting) {
+        if (restriction != null && restriction.refusesRoleChanges()) {
+            requireUnrestricted("set parameter \"" + setting + "\"");
+        }
+    }
+
     private void refuseRoleChange(String setting) {
         if (definers > 0) {
             throw Principal.refusal(
                     "cannot set parameter \"" + setting + "\" within security-definer function");
         }
-        if (restriction != null) {
-            throw restrictedRefusal("set parameter \"" + setting + "\"");
+        if (restriction != null && restriction.refusesRoleChanges()) {
+ throw restrictedRefusal("set parameter \"" + setting + "\"");
         }
     }
 

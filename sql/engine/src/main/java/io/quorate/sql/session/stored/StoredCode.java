@@ -15,6 +15,7 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.session.setting.RestrictedOperation.Purpose;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
@@ -40,7 +41,7 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
     /// Runs the writes of a subscription as the owner of their table. Triggers may be deferred,
     /// because the subscription fires them as the same role.
     public <T extends @Nullable Object> T asSubscriber(long owner, Supplier<T> work) {
-        return session.roles().restricted(owner, work);
+        return session.roles().restricted(owner, Purpose.SUBSCRIPTION, work);
     }
 
     /// An object that the schema lacks has no owner to lend privileges.
@@ -57,9 +58,7 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
         DeferredChecks deferred = session.transactions().deferred();
         boolean refusedTriggers = deferred.refusesTriggers();
         return session.roles()
-                .restricted(
-                        owner,
-                        () -> {
+                .restricted(owner, Purpose.MAINTENANCE, () -> {
                             deferred.setRefusesTriggers(session.roles().guardsSession());
                             try {
                                 return work.get();

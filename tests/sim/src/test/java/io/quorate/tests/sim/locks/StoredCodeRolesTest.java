@@ -99,7 +99,7 @@ class StoredCodeRolesTest {
                     "SELECT bt_index_check('i')",
                     "SELECT count(*) FROM verify_heapam('t')",
                     "FLASHBACK TABLE t AS OF SYSTEM TIME @",
-                    "FLASHBACK TABLE t AS OF SYSTEM TIME @ RENAME TO copy",
+                    FUNCTION + "; FLASHBACK TABLE t AS OF SYSTEM TIME @ RENAME TO copy",
                     "TRUNCATE t; FLASHBACK TABLE t TO BEFORE TRUNCATE",
                     "DROP TABLE t; " + FUNCTION + "; FLASHBACK TABLE t TO BEFORE DROP",
                     "ALTER DATABASE quorate POSTGRES_VALUES 16; ALTER DATABASE quorate POSTGRES_VALUES 15",
