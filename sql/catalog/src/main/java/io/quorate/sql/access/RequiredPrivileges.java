@@ -89,7 +89,7 @@ public final class RequiredPrivileges {
         return policies;
     }
 
-    /// Whose privileges a view's query needs: its owner's, as a rule. 
+    /// Whose privileges a view's query needs: its owner's, as a rule.
     public static long readerOf(ViewDescriptor view) {
         return view.isSecurityInvoker() ? INVOKER : view.oid();
     }

@@ -35,8 +35,12 @@ public final class RestrictedOperation {
     /// @param login the role that the session has authenticated as
     /// @param outer the operation in which this one begins
     RestrictedOperation(
-            long owner, Purpose purpose, Principal caller, long login, @Nullable RestrictedOperation outer) {
- this.purpose = purpose;
+            long owner,
+            Purpose purpose,
+            Principal caller,
+            long login,
+            @Nullable RestrictedOperation outer) {
+        this.purpose = purpose;
         this.owner = owner;
         guardsSession =
                 owner != caller.oid() || owner != login || (outer != null && outer.guardsSession);
@@ -49,10 +53,10 @@ public final class RestrictedOperation {
     }
 
     boolean refusesRoleChanges() {
- return purpose == Purpose.MAINTENANCE;
-}
+        return purpose == Purpose.MAINTENANCE;
+    }
 
- long owner() {
+    long owner() {
         return owner;
     }
 

@@ -55,8 +55,7 @@ public final class SessionRoles {
         users.put(login.name(), login.oid());
         settings.declare(USER, login.name(), input -> acceptUser(input.value()));
         settings.declare(ROLE, NONE, input -> acceptRole(input.value()));
-        settings.guardRoleResetsWith(
- this::refuseRoleReset);
+        settings.guardRoleResetsWith(this::refuseRoleReset);
         settings.askForSuperuser(() -> principal().isSuperuser());
         settings.askForReaderOfAll(() ->
                 principal().hasPrivilegesOf(RoleDirectory.READ_ALL_SETTINGS)
@@ -109,7 +108,8 @@ public final class SessionRoles {
 
     /// Runs an owner's stored code as a [RestrictedOperation], and restores the settings that it
     /// changes.
-    public <T extends @Nullable Object> T restricted(long owner, RestrictedOperation.Purpose purpose, Supplier<T> work) {
+    public <T extends @Nullable Object> T restricted(
+            long owner, RestrictedOperation.Purpose purpose, Supplier<T> work) {
         Principal caller = principal();
         Long before = substitute;
         RestrictedOperation outer = restriction;
@@ -272,7 +272,7 @@ public final class SessionRoles {
                     "cannot set parameter \"" + setting + "\" within security-definer function");
         }
         if (restriction != null && restriction.refusesRoleChanges()) {
- throw restrictedRefusal("set parameter \"" + setting + "\"");
+            throw restrictedRefusal("set parameter \"" + setting + "\"");
         }
     }
 

@@ -58,7 +58,10 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
         DeferredChecks deferred = session.transactions().deferred();
         boolean refusedTriggers = deferred.refusesTriggers();
         return session.roles()
-                .restricted(owner, Purpose.MAINTENANCE, () -> {
+                .restricted(
+                        owner,
+                        Purpose.MAINTENANCE,
+                        () -> {
                             deferred.setRefusesTriggers(session.roles().guardsSession());
                             try {
                                 return work.get();

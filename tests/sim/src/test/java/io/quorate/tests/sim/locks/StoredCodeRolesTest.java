@@ -17,7 +17,8 @@ class StoredCodeRolesTest {
     private static final String FUNCTION =
             """
             CREATE OR REPLACE FUNCTION f(x int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$BEGIN /* @ */
-            RAISE NOTICE 'f runs as % in %', current_user, current_setting('search_path');RETURN x;END$$""";
+            RAISE NOTICE 'f runs as % in %', current_user, current_setting('search_path');RETURN x;END$$\
+            """;
 
     private static final String SETUP =
             """
@@ -31,8 +32,9 @@ class StoredCodeRolesTest {
             CREATE TYPE wrapped AS (b int);
             CREATE FUNCTION wrap(x int) RETURNS wrapped IMMUTABLE RETURN ROW(f(x))::wrapped;
             CREATE CAST (int AS wrapped) WITH FUNCTION wrap;
-            RESET ROLE"""
-.formatted(FUNCTION);
+            RESET ROLE\
+            """
+                    .formatted(FUNCTION);
 
     private static final String COLUMNS =
             "id int CONSTRAINT t_pkey PRIMARY KEY, x int, n int, r regclass";
