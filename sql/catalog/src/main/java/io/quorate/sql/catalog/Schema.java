@@ -857,6 +857,29 @@ public final class Schema {
         return found.values();
     }
 
+    /// The oids that the indexes, generated columns, checks and partition keys of the database name.
+    public List<Long> inputsOfComputations() {
+        note(Scope.DATABASE);
+        return objects.index().oidsOf(Kind.COMPUTATION_INPUT);
+    }
+
+    /// The user's objects of a kind that have a name. Views count as tables here.
+    ///
+    /// @param schema null for all schemas
+    public List<CatalogObject> objectsNamed(
+            CatalogKind kind, @Nullable String schema, String name) {
+        note(Scope.DATABASE);
+        String where = schema == null ? "" : schema;
+        Entry key =
+                kind == CatalogKind.TABLE
+                        ? Entry.key(Kind.RELATION, where, name)
+                        : Entry.key(kind, where, name);
+        return (schema == null
+                        ? objects.index().ownersInAnySchema(key)
+                        : objects.index().owners(key))
+                .stream().flatMap(oid -> Stream.ofNullable(objects.descriptor(oid))).toList();
+    }
+
     /// As [#referrersOf(CatalogObject)], for the descriptors of one class.
     public <V> List<V> referrersOf(CatalogObject object, Class<V> type) {
         return referrersOf(object).stream().filter(type::isInstance).map(type::cast).toList();

@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.sql.catalog.part.ArrayTypeNames;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds descriptors by what is not their oid: by name, by the oid of a part, and by the objects that they refer to.
@@ -61,7 +63,9 @@ public record SchemaIndex(
         /// The oid of a table's parent.
         PARENT,
         /// The target of a [Reference]: an oid, or the name of a schema or extension.
-        REFERENCE
+        REFERENCE,
+        /// The oid of an object that an index, generated column, check or partition key names.
+        COMPUTATION_INPUT
     }
 
     /// A name or an oid, and the descriptor that has it.
@@ -108,6 +112,36 @@ public record SchemaIndex(
             owners.add(entry.owner());
         }
         return owners;
+    }
+
+    /// The oids of the descriptors that have the name of a key in any schema.
+    List<Long> ownersInAnySchema(Entry key) {
+        List<Long> owners = new ArrayList<>();
+        for (Entry entry :
+                entries.keysFrom(
+                        new Entry(key.kind(), key.oid(), "", key.name(), 0),
+                        each ->
+                                each.kind() == key.kind()
+                                        && each.oid() == key.oid()
+                                        && each.name().equals(key.name()))) {
+            owners.add(entry.owner());
+        }
+        return owners;
+    }
+
+    /// The distinct oids among the keys of a kind, in order.
+    List<Long> oidsOf(Kind kind) {
+        List<Long> oids = new ArrayList<>();
+        while (true) {
+            Iterator<Map.Entry<Entry, Boolean>> rest =
+                    entries.entriesFrom(
+                            Entry.key(kind, oids.isEmpty() ? 1 : oids.getLast() + 1), true);
+            Entry next = rest.hasNext() ? rest.next().getKey() : null;
+            if (next == null || next.kind() != kind) {
+                return oids;
+            }
+            oids.add(next.oid());
+        }
     }
 
     /// Whether one of the [#owners] of a key, which is not that of a role, passes a test. It stops at the first.
@@ -240,7 +274,27 @@ public record SchemaIndex(
                     }
                 }
             }
+            for (String sql : computationsOf(descriptor)) {
+                for (Entry named : parsed.getOrDefault(sql, List.of())) {
+                    all.add(new Entry(Kind.COMPUTATION_INPUT, named.oid(), "", "", owner));
+                }
+            }
             return all;
+        }
+
+        private static List<String> computationsOf(@Nullable Object descriptor) {
+            List<String> texts = new ArrayList<>();
+            if (descriptor instanceof TableDescriptor table) {
+                table.columns().stream()
+                        .filter(ColumnDescriptor::isGenerated)
+                        .flatMap(column -> Stream.ofNullable(column.defaultSql()))
+                        .forEach(texts::add);
+                table.checks().forEach(check -> texts.add(check.expressionSql()));
+                texts.addAll(table.partitionKeys());
+            } else if (descriptor instanceof TypeDescriptor.DomainType domain) {
+                domain.checks().forEach(check -> texts.add(check.expressionSql()));
+            }
+            return texts;
         }
 
         /// Parts are found with their object, and partitions by [Kind#PARENT].

@@ -15,6 +15,8 @@ import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.publication.PublicationUpkeep;
+import io.quorate.sql.ddl.recompute.Recomputation;
+import io.quorate.sql.ddl.recompute.Staleness;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
@@ -29,7 +31,6 @@ import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
-import io.quorate.sql.ddl.type.CompositeIndexes;
 import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -88,12 +89,11 @@ public final class DdlStatements {
                                     }
                                     default -> authorized(statement, session);
                                 });
-        CompositeIndexes indexes = new CompositeIndexes(session);
-        if (statement instanceof ObjectStatement.OnRoutines routines
-                && routines.command() instanceof RoutineCommand.Create) {
-            indexes.rebuildCallersSince(before);
-        } else {
-            indexes.rebuildSince(before);
+        if (session.changes().known() != before) {
+            boolean replacesRoutine =
+                    statement instanceof ObjectStatement.OnRoutines routines
+                            && routines.command() instanceof RoutineCommand.Create;
+            Recomputation.run(Staleness.ofStatement(before, replacesRoutine, session), session);
         }
         return tag;
     }

@@ -120,8 +120,8 @@ final class ValuesVersionTest {
                         "23514",
                         "CREATE TABLE t (a text); CREATE UNIQUE INDEX ON t (ts_lexize('english_stem', a)); INSERT INTO t VALUES ('add'), ('added')",
                         "23505",
-                        "CREATE TABLE t (n numeric, p numeric GENERATED ALWAYS AS (n ^ 20) STORED UNIQUE, up numeric REFERENCES t (p))",
-                        "0A000");
+                        "CREATE TABLE t (n numeric, p numeric GENERATED ALWAYS AS (n ^ 20) STORED UNIQUE, up numeric REFERENCES t (p)); INSERT INTO t (n, up) VALUES (0.1, 0)",
+                        "23503");
         refusals.forEach((definition, sqlState) -> {
             run(
                     "CREATE TABLE first (n numeric); INSERT INTO first VALUES (0.1); CREATE INDEX ON first ((n ^ 20))");

@@ -6,6 +6,25 @@ import io.quorate.sql.type.collation.Collation;
 /// Replaces the ids in a descriptor that is copied or restored: oids, storage numbers and sequence counters, also inside types and
 /// bound SQL. The oids of roles stay.
 public interface IdMap {
+    /// Keeps all ids.
+    IdMap SAME =
+            new IdMap() {
+                @Override
+                public long id(long old) {
+                    return old;
+                }
+
+                @Override
+                public String expression(String sql) {
+                    return sql;
+                }
+
+                @Override
+                public String statement(String sql) {
+                    return sql;
+                }
+            };
+
     /// Returns the id in the copy. 0 and built-in oids stay.
     long id(long old);
 

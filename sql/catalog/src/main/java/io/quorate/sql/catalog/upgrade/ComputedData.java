@@ -3,13 +3,14 @@ package io.quorate.sql.catalog.upgrade;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Records how far the data that a table's expressions have computed is known to agree with today's built-in functions. A
 /// version of 0 is unknown: tables have this record from cluster version 6 on.
 ///
 /// @param indexesVersion the cluster version with whose built-ins all indexes but the `outdated` ones agree
 /// @param rowsVersion the cluster version with whose built-ins the stored columns, checks and partition bounds agree
-/// @param outdated the index entries that the upgrade has to rebuild
+/// @param outdated the index entries that queries avoid, until a job or a user rebuilds them
 /// @param problems what the upgrade cannot mend, each with its remedy. They quote no row
 public record ComputedData(
         int indexesVersion, int rowsVersion, List<Entries> outdated, List<String> problems) {
@@ -38,6 +39,11 @@ public record ComputedData(
 
     public boolean isOutdated(IndexDescriptor index) {
         return outdated.contains(Entries.of(index));
+    }
+
+    public ComputedData withOutdated(IndexDescriptor index) {
+        return withOutdated(
+                Stream.concat(outdated.stream(), Stream.of(Entries.of(index))).distinct().toList());
     }
 
     public ComputedData withOutdated(List<Entries> entries) {

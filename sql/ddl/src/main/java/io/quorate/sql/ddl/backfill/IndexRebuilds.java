@@ -134,7 +134,7 @@ public final class IndexRebuilds {
     }
 
     /// Throws 55006 if deferred checks, also those of referencing tables, would look into the table's old storage.
-    static void refusePending(TableDescriptor table, String command, DdlSession session) {
+    public static void refusePending(TableDescriptor table, String command, DdlSession session) {
         session.refusePending(table, command);
         for (Schema.Reference reference : session.changes().known().referencesTo(table)) {
             session.refusePending(reference.table(), command + " a table referenced by");

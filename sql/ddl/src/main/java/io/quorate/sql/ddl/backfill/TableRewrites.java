@@ -11,12 +11,17 @@ import io.quorate.sql.ddl.schema.DdlSession.Author;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.backfill.BuildPlan;
 import io.quorate.sql.exec.backfill.RowMapping;
+import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.build.Expressions;
+import io.quorate.sql.parse.ast.build.Trees;
+import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -125,6 +130,52 @@ public final class TableRewrites {
         changes.put(emptied.withStatistics(older.statistics()));
     }
 
+    /// Returns the table with some of its stored generated columns as plain ones. A rewrite from such
+    /// a descriptor computes their values again.
+    public static TableDescriptor withoutGeneration(
+            TableDescriptor table, Predicate<ColumnDescriptor> chosen) {
+        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
+        columns.replaceAll(column ->
+                column.generation() == ColumnDescriptor.Generation.STORED && chosen.test(column)
+                        ? column.generated(ColumnDescriptor.Generation.NONE, null)
+                        : column);
+        return table.withColumns(columns, table.nextColumnId());
+    }
+
+    /// Whether a stored column had the same definition and inputs before. As in PostgreSQL, it then
+    /// keeps its values, which an earlier body of a function may have computed.
+    private static boolean keepsValues(
+            ColumnDescriptor column, TableDescriptor from, TableDescriptor to) {
+        int position = from.positionOf(column.id());
+        ColumnDescriptor old = position < 0 ? null : from.columns().get(position);
+        return old != null
+                && old.isGenerated()
+                && old.type().equals(column.type())
+                && withNumbers(old, from).equals(withNumbers(column, to));
+    }
+
+    /// Returns the expression of a generated column, with numbers and types for the names of columns.
+    private static String withNumbers(ColumnDescriptor generated, TableDescriptor table) {
+        return AstPrinter.expression(
+                Trees.rewrite(
+                        Parser.parseExpression(
+                                Check.present(generated.defaultSql(), "it is generated")),
+                        node -> {
+                            ColumnDescriptor input =
+                                    node instanceof Expression.ColumnReference named
+                                            ? table.column(named.last())
+                                            : null;
+                            return input == null
+                                    ? node
+                                    : Expressions.column(
+                                            input.id()
+                                                    + " "
+                                                    + input.type().oid()
+                                                    + " "
+                                                    + input.collation());
+                        }));
+    }
+
     private static TableDescriptor withoutMissingValues(TableDescriptor table) {
         List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
         columns.replaceAll(column -> column.withMissing(null));
@@ -140,13 +191,15 @@ public final class TableRewrites {
             long writer,
             DdlSession session) {
         Backfill backfill = new Backfill(session);
+        TableDescriptor converted = withoutGeneration(to, column -> keepsValues(column, from, to));
         RowMapping mapping =
-                RowMapping.ofRewrite(from, to, session.conversion(from, to, using, author), writer);
+                RowMapping.ofRewrite(
+                        from, to, session.conversion(from, converted, using, author), writer);
         Supplier<@Nullable BuildPlan> plan =
                 () ->
                         new BuildPlan(
                                 from,
-                                session.conversionPlan(from, to, using, author),
+                                session.conversionPlan(from, converted, using, author),
                                 true,
                                 writer);
         Runnable build = () -> backfill.runExclusive(source, mapping, plan);

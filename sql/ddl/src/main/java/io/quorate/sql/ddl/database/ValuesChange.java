@@ -7,13 +7,14 @@ import io.quorate.common.error.Restart;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
-import io.quorate.sql.ddl.backfill.Recomputation;
+import io.quorate.sql.ddl.recompute.Recomputation;
+import io.quorate.sql.ddl.recompute.Staleness;
+import io.quorate.sql.ddl.recompute.StoredRows;
+import io.quorate.sql.ddl.recompute.StoredStems;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import java.util.List;
-import java.util.Set;
-import java.util.function.BiConsumer;
 
 /// Changes the [ValuesVersion] of a database.
 ///
@@ -23,10 +24,6 @@ import java.util.function.BiConsumer;
 ///
 /// @param oid of the database, which need not be the session's
 record ValuesChange(long oid, DdlSession session) {
-    /// The classes of SQLSTATE that blame the transaction or the cluster. A user's function may raise any other.
-    private static final Set<String> FATAL_CLASSES =
-            Set.of("08", "25", "40", "53", "57", "58", "72", "XX");
-
     /// Gives the database the values of the version that it presents, if no data stands in the way.
     /// Otherwise it keeps its values and says so: changing only the presented version has always worked.
     void followPresentedVersion() {
@@ -43,7 +40,7 @@ record ValuesChange(long oid, DdlSession session) {
             return;
         }
         List<String> columns =
-                Recomputation.columnsWithStems(changes.catalog().schema(oid).tables(), from, to);
+                StoredStems.columnsIn(changes.catalog().schema(oid).tables(), from, to);
         if (!columns.isEmpty()) {
             session.warn("01000", kept("column " + columns.getFirst() + " holds their stems", to));
             return;
@@ -51,7 +48,9 @@ record ValuesChange(long oid, DdlSession session) {
         SchemaTransaction.Mark mark = changes.mark();
         TemporaryObjects.State temporary = changes.temporary().mark();
         try {
-            onAllTables(database().with(to), Recomputation::requireReproducible);
+            DatabaseDescriptor changed = database().with(to);
+            inDatabase(() ->
+                    StoredRows.requireReproducible(Staleness.ofValues(changed, session), session));
             set(to);
         } catch (QuorateException failure) {
             if (!isObstacle(failure)) {
@@ -71,7 +70,8 @@ record ValuesChange(long oid, DdlSession session) {
         // A transaction that keeps its snapshot cannot compute the rows that were written since.
         return failure.code() == ErrorCode.SERIALIZATION_FAILURE
                 ? session.changes().keepsSnapshot()
-                : !FATAL_CLASSES.contains(failure.sqlState().substring(0, 2));
+                : failure.code() == ErrorCode.LOCK_NOT_AVAILABLE
+                        || Recomputation.blamesDefinition(failure);
     }
 
     /// Throws what the rows violate under these values.
@@ -83,16 +83,14 @@ record ValuesChange(long oid, DdlSession session) {
 
     /// Recomputes all tables, whose data was computed in a database with this descriptor.
     void recomputeFrom(DatabaseDescriptor source) {
-        onAllTables(source, Recomputation::run);
+        inDatabase(() -> {
+            Recomputation.run(Staleness.ofValues(source, session), session);
+            StoredStems.warn(session.changes().known().tables(), source.valuesVersion(), session);
+        });
     }
 
-    private void onAllTables(DatabaseDescriptor other, BiConsumer<Recomputation, List<Long>> step) {
+    private void inDatabase(Runnable work) {
         SchemaTransaction changes = session.changes();
-        Runnable work =
-                () ->
-                        step.accept(
-                                new Recomputation(other, session),
-                                List.copyOf(changes.known().objects().tables().keySet()));
         if (oid == changes.temporary().database()) {
             work.run();
         } else {

@@ -58,6 +58,11 @@ final class Remedies {
                 .formatted(Identifiers.quote(List.of(table.schema(), index.name())), sqlState);
     }
 
+    static String ofUntrustedIndex(TableDescriptor table, IndexDescriptor index) {
+        return "index %1$s is outdated, and runs code of other roles as its table's owner. If you trust that code, run `REINDEX INDEX %1$s`"
+                .formatted(Identifiers.quote(List.of(table.schema(), index.name())));
+    }
+
     static String ofBusyIndex(TableDescriptor table, IndexDescriptor index) {
         return "index %1$s is outdated, and its rebuild waits for a quieter time. To rebuild it now, run `REINDEX INDEX %1$s`"
                 .formatted(Identifiers.quote(List.of(table.schema(), index.name())));

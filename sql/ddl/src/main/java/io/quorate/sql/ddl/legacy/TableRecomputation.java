@@ -7,6 +7,8 @@ import io.quorate.common.event.Events;
 import io.quorate.common.version.Migration;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.Computation;
+import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.catalog.upgrade.ComputedData;
@@ -139,6 +141,14 @@ final class TableRecomputation {
     }
 
     private void mend(IndexDescriptor index) {
+        // The owner of a type can outdate the index, and must not get code run as the table's owner
+        // so.
+        if (!Computation.ofIndex(index, table).stream()
+                .allMatch(each ->
+                        DependencyClosure.of(each, schema).isTrustedBy(table.ownerIn(schema)))) {
+            problems.add(Remedies.ofUntrustedIndex(table, index));
+            return;
+        }
         try {
             List<String> duplicates =
                     examine(

@@ -13,15 +13,19 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.catalog.dependency.Computation;
+import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.dependency.SystemRelationUses;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RightsDescriptor;
-import io.quorate.sql.ddl.backfill.Recomputation;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.backfill.StoredOids;
+import io.quorate.sql.ddl.recompute.Recomputation;
+import io.quorate.sql.ddl.recompute.Staleness;
+import io.quorate.sql.ddl.recompute.StoredStems;
 import io.quorate.sql.ddl.restore.RestoreSet.Member;
 import io.quorate.sql.ddl.restore.RestoreSet.Root;
 import io.quorate.sql.ddl.routine.StandardBodies;
@@ -29,6 +33,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -155,9 +160,26 @@ public final class ObjectRestore {
             translateOids(own, schemaOids.isEmpty() ? Set.of() : selected, numbers);
         }
         foreignKeys.validate(own.tables().values(), numbers);
-        own.tables().values().forEach(new StaleIndexes(past, numbers, session)::rebuildIn);
-        new Recomputation(past.database(), session)
-                .run(tables.values().stream().map(TableDescriptor::oid).toList());
+        recompute(own.tables().values(), numbers);
+        StoredStems.warn(tables.values(), past.database().valuesVersion(), session);
+    }
+
+    /// Mends the results that the live definitions outdate.
+    private void recompute(Collection<TableDescriptor> originals, Renumbering numbers) {
+        // Behind a live routine are further objects, which were no prerequisites.
+        Counterparts counterparts = new Counterparts(source, changes.known());
+        for (TableDescriptor table : originals) {
+            for (Computation computation : Computation.in(table, past)) {
+                for (CatalogObject used :
+                        DependencyClosure.of(computation, past).closed().objects()) {
+                    Long now = numbers.has(used.oid()) ? null : counterparts.oidOf(used.oid());
+                    if (now != null) {
+                        numbers.redirect(used.oid(), now);
+                    }
+                }
+            }
+        }
+        Recomputation.run(Staleness.ofRestore(past, originals, numbers, session), session);
     }
 
     /// The tables as they will return, still with their old ids, and the sequences that they own.

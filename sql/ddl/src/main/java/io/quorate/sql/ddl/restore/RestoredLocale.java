@@ -86,8 +86,8 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
                 "%s is rebuilt for the rules that locale \"%s\" has in this database"
                         .formatted(session.described(table), live.name()));
         try {
-            session.actAsOwnerOf(
-                    table.oid(), () -> TableRewrites.rewrite(table, table, using, session));
+            TableRewrites.rewrite(
+                    TableRewrites.withoutGeneration(table, _ -> true), table, using, session);
         } catch (QuorateException error) {
             if (!error.sqlState().startsWith("23")) {
                 throw error;

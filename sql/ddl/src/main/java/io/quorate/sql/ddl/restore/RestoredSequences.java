@@ -1,21 +1,18 @@
 package io.quorate.sql.ddl.restore;
 
-import io.quorate.common.env.Cancellation;
-import io.quorate.sql.catalog.RoutineDescriptor;
-import io.quorate.sql.catalog.RoutineDescriptor.Use;
+import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.sequence.CounterStore;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,28 +83,18 @@ final class RestoredSequences {
 
     /// The table's own sequences and those of its defaults, also through domains and routines with standard bodies.
     private static List<SequenceDescriptor> usedBy(TableDescriptor table, Schema schema) {
-        Deque<Use> open = new ArrayDeque<>();
+        List<Long> used = new ArrayList<>();
         for (ColumnDescriptor column : table.visibleColumns()) {
-            open.addAll(Uses.of(column.defaultSql(), schema));
-            open.add(new Use(column.domain(), 0));
+            Uses.of(column.defaultSql(), schema).forEach(use -> used.add(use.object()));
+            for (TypeDescriptor.DomainType domain :
+                    DeclaredDomains.ofWhole(column.domain(), schema)) {
+                Uses.of(domain.defaultSql(), schema).forEach(use -> used.add(use.object()));
+            }
         }
         List<SequenceDescriptor> sequences = new ArrayList<>(schema.sequencesOf(table.oid()));
-        Set<Long> seen = new HashSet<>();
-        while (!open.isEmpty()) {
-            Cancellation.step();
-            long oid = open.remove().object();
-            if (!seen.add(oid)) {
-                continue;
-            }
-            SequenceDescriptor sequence = schema.sequence(oid);
-            RoutineDescriptor routine = schema.routine(oid);
-            if (sequence != null) {
+        for (CatalogObject object : DependencyClosure.ofObjects(used, schema).objects()) {
+            if (object instanceof SequenceDescriptor sequence) {
                 sequences.add(sequence);
-            } else if (routine != null) {
-                open.addAll(Uses.of(routine, schema));
-            } else if (schema.type(oid) instanceof TypeDescriptor.DomainType domain) {
-                open.addAll(Uses.of(domain.defaultSql(), schema));
-                open.add(new Use(domain.domain(), 0));
             }
         }
         return sequences;

@@ -11,10 +11,14 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.Computation;
+import io.quorate.sql.catalog.dependency.DefinitionFingerprint;
+import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.RemovalLog;
 import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.recompute.Staleness;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -23,7 +27,6 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -87,14 +90,10 @@ final class RowRewind {
                                 "Add RENAME TO for a copy, and take the rows from there with INSERT.");
             }
         }
-        List<Schema.Reference> references = referencesOf(tables.values(), live);
+        List<Schema.Reference> references = ForeignKeys.around(tables.values(), live);
         // In one step, since a writer of one of these tables may need a lock on another.
         List<TableDescriptor> blocked = new ArrayList<>(tables.values());
-        for (Schema.Reference reference : references) {
-            blocked.add(reference.table());
-            blocked.addAll(
-                    Hierarchy.withPartitions(current(reference.key().referencedTable()), live));
-        }
+        blocked.addAll(ForeignKeys.tablesOf(references, live));
         changes.lock(DdlLock.REBUILD, blocked);
         changes.lock(DdlLock.DISCARD, tables.values());
 
@@ -107,22 +106,6 @@ final class RowRewind {
         references.forEach(this::validate);
         behind.keySet().removeAll(advanced);
         behind.values().forEach(name -> RestoredSequences.warn(name, session));
-    }
-
-    /// The foreign keys from and to the tables, of those that hold rows.
-    private static List<Schema.Reference> referencesOf(
-            Collection<TableDescriptor> tables, Schema live) {
-        Map<Long, Schema.Reference> byKey = new TreeMap<>();
-        for (TableDescriptor table : tables) {
-            table.foreignKeys()
-                    .forEach(key -> byKey.put(key.oid(), new Schema.Reference(table, key)));
-            for (TableDescriptor above : Hierarchy.lineage(table, live)) {
-                live.referencesTo(above).forEach(each -> byKey.put(each.key().oid(), each));
-            }
-        }
-        return byKey.values().stream()
-                .filter(each -> !each.table().isPartitioned() && each.key().isEnforced())
-                .toList();
     }
 
     private void rewind(Request request, History.Snapshot past, Set<Long> done) {
@@ -228,7 +211,19 @@ final class RowRewind {
         // The same goes for a value that had no domain.
         List<ColumnDescriptor> plain =
                 old.columns().stream().map(column -> column.withDomain(0)).toList();
-        TableDescriptor source = old.withColumns(plain, old.nextColumnId());
+        Set<String> outdated = new HashSet<>();
+        for (Computation each : Computation.definedBy(old)) {
+            if (each.kind() == Computation.Kind.GENERATED_COLUMN
+                    && Staleness.needsNewValues(
+                            DefinitionFingerprint.liveChanges(each, past.schema(), changes.known()),
+                            DependencyClosure.of(each, past.schema()))) {
+                outdated.add(each.name());
+            }
+        }
+        TableDescriptor source =
+                TableRewrites.withoutGeneration(
+                        old.withColumns(plain, old.nextColumnId()),
+                        column -> outdated.contains(column.name()));
         boolean fitsStatistics = old.columns().equals(table.columns());
         TableRewrites.refill(
                 past.reader(),

@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.schema;
 
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.AvailableExtension;
@@ -11,7 +10,6 @@ import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.OperatorDescriptor;
-import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -24,16 +22,16 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.dependency.Computation;
+import io.quorate.sql.catalog.dependency.DefinitionFingerprint;
+import io.quorate.sql.catalog.dependency.DefinitionFingerprint.Aspect;
+import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.dependency.Uses;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -242,88 +240,46 @@ final class CatalogDiff {
         }
     }
 
-    /// Makes a change of a type's fields conflict with an index that begins to compute with that
-    /// type inside a routine. Neither change would otherwise see the other, and rebuild the index.
+    /// Makes a change of a type's fields conflict with a computation that begins to use that type,
+    /// also inside a routine. Neither change would otherwise see the other, and mend the results.
     private void noteFields(@Nullable Object was, @Nullable Object is) {
-        if (was != null && is instanceof CatalogObject now && !fieldsOf(was).equals(fieldsOf(is))) {
-            footprint.exclusive().add(Footprint.fields(now.oid()));
+        if (!(is instanceof TableDescriptor
+                || is instanceof ViewDescriptor
+                || is instanceof TypeDescriptor)) {
+            return;
         }
-        if (is instanceof TableDescriptor table && mayReachOtherTypes(was, table)) {
-            Set<Long> types = typesInIndexedRoutines(table, after);
-            if (!types.isEmpty() && was instanceof TableDescriptor old) {
-                types.removeAll(typesInIndexedRoutines(old, before));
+        CatalogObject now = (CatalogObject) is;
+        Schema oldSchema = before.schema(scope);
+        Schema schema = after.schema(scope);
+        List<Computation> known = List.of();
+        if (was instanceof CatalogObject old) {
+            Set<Aspect> changes = DefinitionFingerprint.changesOf(old, oldSchema, now, schema);
+            if (changes.contains(Aspect.ATTRIBUTES) || changes.contains(Aspect.COLLATION)) {
+                footprint.exclusive().add(Footprint.fields(now.oid()));
             }
-            types.forEach(oid -> footprint.shared().add(Footprint.fields(oid)));
+            known = Computation.definedBy(old);
         }
-    }
-
-    /// Whether the table's indexes have other expressions now, or a routine has changed.
-    private boolean mayReachOtherTypes(@Nullable Object was, TableDescriptor table) {
-        return !(was instanceof TableDescriptor old)
-                || !indexTargets(old).equals(indexTargets(table))
-                || !after.objects(scope)
+        List<Computation> computations = Computation.definedBy(now);
+        boolean hasNewCode =
+                !after.objects(scope)
                         .routines()
                         .changesSince(before.objects(scope).routines())
                         .isEmpty();
-    }
-
-    private static List<Reference.Target> indexTargets(TableDescriptor table) {
-        return table.columns().stream()
-                .filter(ColumnDescriptor::isHidden)
-                .flatMap(column -> References.targetsOf(column.defaultSql()).stream())
-                .toList();
-    }
-
-    /// Returns what an index that computes with a composite or row type relies on.
-    private static List<?> fieldsOf(Object descriptor) {
-        return switch (descriptor) {
-            case TableDescriptor table ->
-                    table.visibleColumns().stream()
-                            .map(each -> Arrays.asList(each.id(), each.type(), each.collation()))
-                            .toList();
-            case ViewDescriptor view -> view.rowType().type().fields();
-            case TypeDescriptor type -> type.type().fields();
-            default -> List.of();
-        };
-    }
-
-    /// Returns the oids of the composite and row types that the table's indexes reach through
-    /// routines and operators.
-    private Set<Long> typesInIndexedRoutines(TableDescriptor table, Catalog catalog) {
-        Set<Long> types = new HashSet<>();
-        List<Reference.Target> named = indexTargets(table);
-        if (named.isEmpty()) {
-            return types;
+        if (hasNewCode || !textsOf(known).containsAll(textsOf(computations))) {
+            without(typesIn(computations, schema), typesIn(known, oldSchema))
+                    .forEach(oid -> footprint.shared().add(Footprint.fields(oid)));
         }
-        Schema schema = catalog.schema(scope);
-        Deque<Long> pending = new ArrayDeque<>();
-        Uses.of(named, schema).stream()
-                .map(Use::object)
-                .filter(oid -> isCode(schema.object(oid)))
-                .forEach(pending::add);
-        Set<Long> seen = new HashSet<>(pending);
-        while (!pending.isEmpty()) {
-            Cancellation.step();
-            long oid = pending.remove();
-            CatalogObject object = schema.object(oid);
-            TypeDescriptor type = schema.typeOrRowType(oid);
-            if (object != null && isCode(object)) {
-                Uses.of(object, schema).stream()
-                        .map(Use::object)
-                        .filter(seen::add)
-                        .forEach(pending::add);
-            } else if (object != null && type != null) {
-                if (type.type().hasKnownFields()) {
-                    types.add(oid);
-                }
-                EmbeddedTypes.in(object).stream().filter(seen::add).forEach(pending::add);
-            }
-        }
-        return types;
     }
 
-    private static boolean isCode(@Nullable CatalogObject object) {
-        return object instanceof RoutineDescriptor || object instanceof OperatorDescriptor;
+    private static List<String> textsOf(List<Computation> computations) {
+        return computations.stream().map(Computation::sql).toList();
+    }
+
+    private static Set<Long> typesIn(List<Computation> computations, Schema schema) {
+        Set<Long> oids = new HashSet<>();
+        computations.forEach(
+                each -> oids.addAll(DependencyClosure.of(each, schema).typesWithFields()));
+        return oids;
     }
 
     /// Parses only the SQL that the other version of the descriptor lacks.

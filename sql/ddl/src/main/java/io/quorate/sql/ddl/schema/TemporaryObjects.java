@@ -157,14 +157,18 @@ public final class TemporaryObjects {
         }
         Picture last = picture;
         if (last == null || last.shared() != shared || last.objects() != objects) {
+            Schema whole = shared.schemaWith(database, objects);
             SchemaObjects marked =
-                    indexes.withOutdatedListed(
-                            objects, committed.objects(), shared.valuesVersionOf(database));
+                    shared.database(database) == null
+                            ? objects
+                            : indexes.withOutdatedListed(objects, committed.objects(), whole);
             last =
                     new Picture(
                             shared,
                             objects,
-                            queries.redirected(shared.schemaWith(database, marked), marked));
+                            queries.redirected(
+                                    marked == objects ? whole : shared.schemaWith(database, marked),
+                                    marked));
             picture = last;
         }
         return last.whole();

@@ -35,8 +35,11 @@ import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -329,6 +332,35 @@ public final class ForeignKeys {
             }
         }
         return chosen;
+    }
+
+    /// The enforced foreign keys from and to some tables, of the tables that hold rows.
+    public static List<Schema.Reference> around(Collection<TableDescriptor> tables, Schema schema) {
+        Map<Long, Schema.Reference> byKey = new TreeMap<>();
+        for (TableDescriptor table : tables) {
+            table.foreignKeys()
+                    .forEach(key -> byKey.put(key.oid(), new Schema.Reference(table, key)));
+            for (TableDescriptor above : Hierarchy.lineage(table, schema)) {
+                schema.referencesTo(above).forEach(each -> byKey.put(each.key().oid(), each));
+            }
+        }
+        return byKey.values().stream()
+                .filter(each -> !each.table().isPartitioned() && each.key().isEnforced())
+                .toList();
+    }
+
+    /// The tables on both sides of some foreign keys, with the partitions of the referenced ones.
+    public static List<TableDescriptor> tablesOf(List<Schema.Reference> references, Schema schema) {
+        List<TableDescriptor> tables = new ArrayList<>();
+        for (Schema.Reference each : references) {
+            tables.add(each.table());
+            tables.addAll(
+                    Hierarchy.withPartitions(
+                            Check.present(
+                                    schema.table(each.key().referencedTable()), "it is referenced"),
+                            schema));
+        }
+        return tables;
     }
 
     /// 23503 where a row refers to nothing, unless the key is NOT ENFORCED.

@@ -4,23 +4,25 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.CompositeBounds;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.ddl.table.NotEnforcedConflicts;
-import io.quorate.sql.ddl.type.TypeUsers.Reach;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
-import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /// Keeps the columns, attributes and domains whose type is a relation's row type in step with that relation.
 public final class RowTypeUsers {
@@ -47,14 +49,11 @@ public final class RowTypeUsers {
                 follow(old.asTable(), now.asTable(), session);
             }
         }
-        List<TableDescriptor> recollated = new ArrayList<>();
+
         for (Change<Long, TableDescriptor> change :
                 after.objects().tables().changesSince(before.objects().tables())) {
             TableDescriptor old = change.before();
             TableDescriptor now = change.after();
-            if (old != null && now != null && changesCollation(old, now, after)) {
-                recollated.add(now);
-            }
             if (old == null
                     || (now != null
                             && old.rowType().type().equals(now.rowType().type())
@@ -76,7 +75,6 @@ public final class RowTypeUsers {
             }
             follow(old, now, session);
         }
-        recollated.forEach(table -> new FieldCollationChange(table, before, session).apply());
     }
 
     /// A partition key can have the row type through a column, a cast or a function's result.
@@ -99,7 +97,7 @@ public final class RowTypeUsers {
             return;
         }
         for (TableDescriptor user : usersOf(now, schema)) {
-            if (computesWith(old, user, schema)) {
+            if (computesWith(old, user)) {
                 throw new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         "cannot alter table \"%s\" because an index, generated column or partition key of \"%s\" uses its row type"
@@ -116,16 +114,19 @@ public final class RowTypeUsers {
     }
 
     /// Whether an index, generated column or partition key of `user` names the table's row type.
-    private static boolean computesWith(
-            TableDescriptor table, TableDescriptor user, Schema schema) {
-        LongPredicate isRowType = oid -> oid == table.oid();
-        return user.inheritance().keys().stream()
-                        .anyMatch(key -> TypeUsers.names(isRowType, key, Reach.TYPES, schema))
-                || user.columns().stream()
-                        .filter(ColumnDescriptor::isGenerated)
-                        .anyMatch(column ->
-                                TypeUsers.names(
-                                        isRowType, column.defaultSql(), Reach.TYPES, schema));
+    private static boolean computesWith(TableDescriptor table, TableDescriptor user) {
+        return Stream.concat(
+                        user.inheritance().keys().stream(),
+                        user.columns().stream()
+                                .filter(ColumnDescriptor::isGenerated)
+                                .flatMap(column -> Stream.ofNullable(column.defaultSql())))
+                .flatMap(sql -> References.targetsOf(sql).stream())
+                .flatMap(target -> References.parse((Reference.Sql) target).stream())
+                .anyMatch(target ->
+                        target instanceof Reference.Id(CommentTarget to)
+                                && to.classOid() != CommentTarget.RELATION
+                                && to.objectOid() % TableDescriptor.ARRAY_OID_OFFSET
+                                        == table.oid());
     }
 
     private static boolean changesType(TableDescriptor old, TableDescriptor now) {
@@ -157,14 +158,6 @@ public final class RowTypeUsers {
                 (was, is) ->
                         Collations.differInOrder(
                                 is.type(), was.collation(), is.collation(), schema));
-    }
-
-    /// Whether a column has another sort order or other character classes now.
-    static boolean changesCollation(TableDescriptor old, TableDescriptor now, Schema schema) {
-        return changesColumn(
-                old,
-                now,
-                (was, is) -> Collations.differ(is.type(), was.collation(), is.collation(), schema));
     }
 
     private static boolean changesColumn(

@@ -1,0 +1,361 @@
+package io.quorate.sql.ddl.recompute;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.dependency.Computation;
+import io.quorate.sql.catalog.dependency.Computation.Kind;
+import io.quorate.sql.catalog.dependency.DefinitionFingerprint.Aspect;
+import io.quorate.sql.catalog.dependency.DependencyClosure;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.backfill.IndexRebuilds;
+import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.collation.IndexCollations;
+import io.quorate.sql.ddl.recompute.Staleness.Occasion;
+import io.quorate.sql.ddl.recompute.Staleness.Outdated;
+import io.quorate.sql.ddl.schema.DdlLock;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.ddl.table.ForeignKeys;
+import io.quorate.sql.ddl.type.DomainValues;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Mends the outdated results of one table, in the session's transaction. It computes stored columns
+/// again, validates checks and partition bounds, and rebuilds indexes.
+///
+/// A change of the database's values fails with whatever fails here, and a new collation fails if
+/// rows violate a constraint. Any other change succeeds in PostgreSQL whatever becomes of the
+/// results, and a migration may repair a function in its next statement. A failure is then a warning,
+/// and its index is listed as outdated, so that queries avoid it and the cluster's health names it.
+public final class Recomputation {
+    /// The classes of SQLSTATE that blame the transaction or the cluster. A user's function may raise any other.
+    private static final Set<String> FATAL_CLASSES =
+            Set.of("08", "25", "40", "53", "57", "58", "72", "XX");
+
+    private final long oid;
+    private final Staleness staleness;
+    private final DdlSession session;
+    private final SchemaTransaction changes;
+
+    private Recomputation(long oid, Staleness staleness, DdlSession session) {
+        this.oid = oid;
+        this.staleness = staleness;
+        this.session = session;
+        changes = session.changes();
+    }
+
+    /// Locks the tables that have outdated results, and mends those.
+    public static void run(Staleness staleness, DdlSession session) {
+        lock(staleness, session)
+                .forEach((oid, outdated) ->
+                        new Recomputation(oid, staleness, session).mend(outdated));
+    }
+
+    static Map<Long, List<Outdated>> lock(Staleness staleness, DdlSession session) {
+        Map<Long, List<Outdated>> found = staleness.find();
+        if (!found.isEmpty()) {
+            Schema schema = session.changes().known();
+            session.changes()
+                    .lock(
+                            DdlLock.ALTER,
+                            found.keySet().stream()
+                                    .map(oid -> Check.present(schema.table(oid), "it was found"))
+                                    .toList());
+        }
+        return found;
+    }
+
+    /// Whether a statement can go on after a failure to evaluate stored code.
+    public static boolean blamesDefinition(QuorateException failure) {
+        return Restart.of(failure) == null
+                && failure.code() != ErrorCode.LOCK_NOT_AVAILABLE
+                && !FATAL_CLASSES.contains(failure.sqlState().substring(0, 2));
+    }
+
+    private void mend(List<Outdated> outdated) {
+        // The later steps of a concurrent build would go on with the other values.
+        if (outdated.stream().anyMatch(each -> each.has(Aspect.RULES))) {
+            requireNoBuild();
+        }
+        if (!rewrite(outdated)) {
+            for (Outdated each : outdated) {
+                if (each.kind() == Kind.CHECK || each.kind() == Kind.PARTITION_KEY) {
+                    attempt(
+                            List.of(each),
+                            () -> StoredRows.validate(each.computation(), table(), session));
+                }
+            }
+            table().secondary().forEach(index -> rebuild(index, outdated));
+        }
+        for (Outdated each : outdated) {
+            if (each.computation().definer() instanceof TypeDescriptor.DomainType domain) {
+                attempt(
+                        List.of(each),
+                        () ->
+                                session.actAsOwnerOf(
+                                        domain.oid(),
+                                        () ->
+                                                DomainValues.validate(
+                                                        each.computation().sql(),
+                                                        domain,
+                                                        table(),
+                                                        session)));
+            }
+        }
+    }
+
+    /// Rewrites the table if stored columns need it, and returns whether it has. A rewrite also
+    /// builds all indexes, and validates all checks and bounds.
+    private boolean rewrite(List<Outdated> outdated) {
+        List<Outdated> causes = new ArrayList<>();
+        for (Outdated each : outdated) {
+            // The partitions of an earlier release share the keys of their table.
+            if (each.kind() == Kind.GENERATED_COLUMN
+                    ? needsNewValues(each)
+                    : each.kind() == Kind.PARTITION_KEY && table().partitioning() != null) {
+                causes.add(each);
+            }
+        }
+        return !causes.isEmpty() && attempt(causes, () -> rewriteFor(causes));
+    }
+
+    /// Whether a stored column has to be computed again. Warns of one that differs and stays.
+    private boolean needsNewValues(Outdated column) {
+        if (column.has(Aspect.RULES)) {
+            return true;
+        }
+        boolean follows = Staleness.needsNewValues(column.aspects(), column.closure());
+        boolean[] differs = {false};
+        attempt(
+                List.of(column),
+                () ->
+                        differs[0] =
+                                StoredRows.differ(
+                                        Set.of(column.computation().name()), table(), session));
+        if (differs[0] && !follows) {
+            session.warn(
+                    "01000",
+                    "%s keeps values that its expression no longer gives; an UPDATE to DEFAULT computes them again"
+                            .formatted(described(column)));
+        }
+        return differs[0] && follows;
+    }
+
+    private void rewriteFor(List<Outdated> causes) {
+        TableDescriptor table = table();
+        Schema schema = changes.known();
+        Computation.in(table, schema).stream()
+                .filter(each -> each.kind() != Kind.DOMAIN_CHECK)
+                .forEach(each -> requireTrust(DependencyClosure.of(each, schema), oid));
+        requireNoBuild();
+        Set<String> columns = new HashSet<>();
+        for (Outdated each : causes) {
+            ColumnDescriptor column = table.column(each.computation().name());
+            if (each.kind() == Kind.GENERATED_COLUMN && column != null) {
+                columns.add(column.name());
+                requireTrust(
+                        DependencyClosure.ofObjects(
+                                List.of(column.domain(), (long) column.type().oid()), schema),
+                        oid);
+            }
+        }
+        List<Schema.Reference> keys =
+                ForeignKeys.around(List.of(table), schema).stream()
+                        .filter(each -> each.key().validated() && usesAny(columns, each, schema))
+                        .toList();
+        changes.lock(DdlLock.REBUILD, ForeignKeys.tablesOf(keys, schema));
+        announce(session.described(table), causes);
+        IndexRebuilds.refusePending(table, "rewrite", session);
+        List<IndexDescriptor> indexes =
+                table.secondary().stream()
+                        .map(index -> IndexCollations.withCurrentClasses(index, table, session))
+                        .toList();
+        TableRewrites.rewrite(
+                TableRewrites.withoutGeneration(table, column -> columns.contains(column.name())),
+                table.withSecondary(indexes),
+                Map.of(),
+                session);
+        for (Schema.Reference each : keys) {
+            ForeignKeys.validate(
+                    each.key(),
+                    current(each.table().oid()),
+                    current(each.key().referencedTable()),
+                    session);
+        }
+    }
+
+    /// Whether either side of a foreign key has one of the names. Partitions share only names.
+    private static boolean usesAny(Set<String> columns, Schema.Reference reference, Schema schema) {
+        ForeignKeyDescriptor key = reference.key();
+        TableDescriptor referenced =
+                Check.present(schema.table(key.referencedTable()), "it is referenced");
+        return Stream.concat(
+                        reference.table().columns().stream()
+                                .filter(each -> key.columnIds().contains(each.id())),
+                        referenced.columns().stream()
+                                .filter(each -> key.referencedColumnIds().contains(each.id())))
+                .anyMatch(column -> columns.contains(column.name()));
+    }
+
+    private void rebuild(IndexDescriptor index, List<Outdated> outdated) {
+        List<String> columns =
+                Computation.ofIndex(index, table()).stream().map(Computation::name).toList();
+        List<Outdated> causes =
+                outdated.stream()
+                        .filter(each ->
+                                each.kind() == Kind.INDEX
+                                        && columns.contains(each.computation().name()))
+                        .toList();
+        if (causes.isEmpty()) {
+            return;
+        }
+        String name = "index \"" + index.name() + "\"";
+        boolean isRebuilt =
+                attempt(
+                        causes,
+                        name + " is out of date and needs REINDEX",
+                        () -> {
+                            Computation.ofIndex(index, table())
+                                    .forEach(each ->
+                                            requireTrust(
+                                                    DependencyClosure.of(each, changes.known()),
+                                                    oid));
+                            if (staleness.occasion() != Occasion.STATEMENT) {
+                                announce(name, causes);
+                            }
+                            IndexRebuilds.recompute(oid, index, session);
+                        });
+        if (!isRebuilt && changes.allows(ClusterFeature.COMPUTED_DATA)) {
+            changes.put(table().withComputed(table().computed().withOutdated(index)));
+        }
+    }
+
+    private boolean attempt(List<Outdated> causes, Runnable work) {
+        return attempt(
+                causes, described(causes.getFirst()) + " may not hold for the stored rows", work);
+    }
+
+    /// Runs work, and returns whether it has succeeded. Takes it back and warns if it fails harmlessly.
+    private boolean attempt(List<Outdated> causes, String warning, Runnable work) {
+        SchemaTransaction.Mark mark = changes.mark();
+        TemporaryObjects.State temporary = changes.temporary().mark();
+        try {
+            for (Outdated each : causes) {
+                requireTrust(
+                        each.closure(),
+                        each.kind() == Kind.DOMAIN_CHECK
+                                ? each.computation().definer().oid()
+                                : oid);
+            }
+            work.run();
+            return true;
+        } catch (QuorateException failure) {
+            if (!blamesDefinition(failure)) {
+                throw failure;
+            }
+            QuorateException shown = visible(failure);
+            if (causes.stream().anyMatch(each -> failsStatement(each, failure))) {
+                throw shown;
+            }
+            changes.rollbackTo(mark);
+            changes.temporary().rollbackTo(temporary);
+            session.warn("01000", warning + ": " + shown.message());
+            return false;
+        }
+    }
+
+    private boolean failsStatement(Outdated cause, QuorateException failure) {
+        return cause.has(Aspect.RULES)
+                ? cause.kind() != Kind.DOMAIN_CHECK
+                : staleness.occasion() == Occasion.STATEMENT
+                        && cause.has(Aspect.COLLATION)
+                        && cause.kind() != Kind.INDEX
+                        && failure.sqlState().startsWith("23");
+    }
+
+    /// Returns a failure without the values of rows, unless the caller has the owner's privileges.
+    private QuorateException visible(QuorateException failure) {
+        if (session.principal().hasPrivilegesOf(changes.known().ownerOf(oid))) {
+            return failure;
+        }
+        boolean namesOnlyObjects =
+                failure.context() == null
+                        && (failure.sqlState().startsWith("23")
+                                || failure.code() == ErrorCode.INSUFFICIENT_PRIVILEGE);
+        return new QuorateException(
+                failure.code(),
+                namesOnlyObjects
+                        ? failure.message()
+                        : "its expression fails with SQLSTATE " + failure.sqlState());
+    }
+
+    /// Throws 42501 if a caller without an owner's privileges would make the code of a third role, or
+    /// its own, run with them. The owner of a type could otherwise become that of any table which
+    /// uses the type.
+    private void requireTrust(DependencyClosure closure, long object) {
+        long owner = changes.known().ownerOf(object);
+        if (staleness.occasion() == Occasion.STATEMENT
+                && !session.principal().hasPrivilegesOf(owner)
+                && !closure.isTrustedBy(owner)) {
+            throw Principal.refusal("only its owner may run the code of other roles that it uses");
+        }
+    }
+
+    private void requireNoBuild() {
+        if (!table().secondary().stream().allMatch(IndexDescriptor::isValid)) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_IN_USE,
+                            "an index of table \""
+                                    + table().name()
+                                    + "\" is being built or dropped")
+                    .withHint("Try again when that has finished.");
+        }
+    }
+
+    private void announce(String object, List<Outdated> causes) {
+        boolean hasNewCode =
+                staleness.occasion() == Occasion.RESTORE
+                        && causes.stream()
+                                .allMatch(each -> each.has(Aspect.CODE) && !each.has(Aspect.RULES));
+        session.notice(
+                "00000",
+                hasNewCode
+                        ? object
+                                + " is rebuilt, since a function or text search configuration that it uses has changed"
+                        : object + " is rebuilt for " + staleness.causeOf(causes));
+    }
+
+    private String described(Outdated outdated) {
+        Computation computation = outdated.computation();
+        String part =
+                switch (computation.kind()) {
+                    case INDEX, GENERATED_COLUMN ->
+                            "generated column \"" + computation.name() + "\"";
+                    case CHECK, DOMAIN_CHECK -> "check \"" + computation.name() + "\"";
+                    case PARTITION_KEY -> "the partition key";
+                };
+        return part + " in " + session.described(table());
+    }
+
+    private TableDescriptor table() {
+        return current(oid);
+    }
+
+    private TableDescriptor current(long table) {
+        return Check.present(changes.known().table(table), "it is locked");
+    }
+}

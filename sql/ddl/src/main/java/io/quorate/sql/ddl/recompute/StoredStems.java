@@ -1,0 +1,57 @@
+package io.quorate.sql.ddl.recompute;
+
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.dialect.ValuesVersion;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TextSearchTypes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the lexemes that an application has stored itself. Nothing can compute those again when a
+/// database's stems change.
+public final class StoredStems {
+    private StoredStems() {}
+
+    /// Names the columns with such lexemes, if the stems differ between the two versions.
+    public static List<String> columnsIn(
+            Collection<TableDescriptor> tables, ValuesVersion from, ValuesVersion to) {
+        List<String> names = new ArrayList<>();
+        if (from.has(Difference.NEWER_STEMS) != to.has(Difference.NEWER_STEMS)) {
+            for (TableDescriptor table : tables) {
+                for (ColumnDescriptor column : table.visibleColumns()) {
+                    if (!column.isGenerated() && holdsLexemes(column.type())) {
+                        names.add(table.schema() + "." + table.name() + "." + column.name());
+                    }
+                }
+            }
+        }
+        return names;
+    }
+
+    /// Warns of each such column in tables that were filled under another version than the session's.
+    public static void warn(
+            Collection<TableDescriptor> tables, ValuesVersion from, DdlSession session) {
+        List<TableDescriptor> withRows =
+                tables.stream().filter(each -> !each.isPartitioned()).toList();
+        for (String column :
+                columnsIn(withRows, from, session.changes().known().database().valuesVersion())) {
+            session.warn(
+                    "01000",
+                    "column %s may hold the stems of POSTGRES_VALUES %d, which searches can miss until you compute them again"
+                            .formatted(column, from.major()));
+        }
+    }
+
+    private static boolean holdsLexemes(@Nullable SqlType type) {
+        return type != null
+                && (type.sameTypeAs(TextSearchTypes.TSVECTOR)
+                        || type.sameTypeAs(TextSearchTypes.TSQUERY)
+                        || holdsLexemes(type.element())
+                        || type.fields().stream().anyMatch(field -> holdsLexemes(field.type())));
+    }
+}
