@@ -2,7 +2,6 @@ package io.quorate.tests.tidy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sql.exec.nearest.Code;
 import io.quorate.testing.Scaled;
 import java.io.IOException;
 import java.nio.file.Files;
