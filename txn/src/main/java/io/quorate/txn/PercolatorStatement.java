@@ -296,6 +296,11 @@ final class PercolatorStatement implements TxnStatement {
     }
 
     @Override
+    public void noteLeaving(ByteSlice oldKey) {
+        writes.noteLeaving(oldKey);
+    }
+
+    @Override
     public void noteMove(ByteSlice oldKey, ByteSlice newKey) {
         writes.noteMove(oldKey, newKey);
     }

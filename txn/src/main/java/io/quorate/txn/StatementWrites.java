@@ -18,8 +18,10 @@ import io.quorate.txn.commit.CommitPlan;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.MoveMarkers;
 import io.quorate.txn.read.SnapshotReader;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,9 @@ final class StatementWrites {
 
     /// Whether the statement makes [blind inserts][ConstraintReads#beginBlindInserts].
     private boolean isBlind;
+
+    /// The old keys of the moving rows that have no marker yet. The buffer holds the same keys. Looked up by key only.
+    private @Nullable Set<ByteSlice> leaving;
 
     StatementWrites(
             TransactionParts parts,
@@ -75,11 +80,35 @@ final class StatementWrites {
         write(key, null, false);
     }
 
+    void noteLeaving(ByteSlice oldKey) {
+        if (leaving == null) {
+            leaving = new HashSet<>();
+        }
+        leaving.add(oldKey);
+    }
+
     /// Writes the marker at every cluster version, since the version may rise before the commit. To an older node it is an
     /// ordinary deletion.
     void noteMove(ByteSlice oldKey, ByteSlice newKey) {
         beginWrite();
-        write(MoveMarkers.keyOf(oldKey, newKey), null, false);
+        boolean isTakenEarly =
+                leaving != null && leaving.remove(oldKey) && leaving.contains(newKey);
+        write(
+                ClusterFeature.NUMBERED_MOVES.isActive(parts.services().env())
+                        ? MoveMarkers.keyOf(
+                                oldKey,
+                                departures(oldKey),
+                                newKey,
+                                departures(newKey) + (isTakenEarly ? 1 : 0))
+                        : MoveMarkers.keyOf(oldKey, newKey),
+                null,
+                false);
+    }
+
+    /// Counts the transaction's numbered markers under a key.
+    private int departures(ByteSlice key) {
+        ByteSlice last = buffer.lastKeyIn(MoveMarkers.numberedRangeOf(key));
+        return last == null ? 0 : MoveMarkers.departureOf(key, last) + 1;
     }
 
     /// From its first write on, a statement reads all writes of its transaction.

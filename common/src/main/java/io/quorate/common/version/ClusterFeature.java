@@ -39,6 +39,7 @@ public enum ClusterFeature {
             "a lock message that names the newest schema version, or that the host sends unasked"),
     TIMED_ANNOUNCEMENTS(6, "an announcement of a schema version that carries timestamps"),
     CTYPE_RULES(6, "the C library's character classes with the order of code points"),
+    NUMBERED_MOVES(7, "a deletion that says which of several rows has moved from its key"),
     ;
 
     private final int since;

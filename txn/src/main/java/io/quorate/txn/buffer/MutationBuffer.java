@@ -308,6 +308,12 @@ public final class MutationBuffer {
         return first != WriteLog.NONE && range.contains(log.key(first));
     }
 
+    /// Returns the last key in a range that has a write; null if none has.
+    public @Nullable ByteSlice lastKeyIn(KeyRange range) {
+        OwnRow last = scan(range, true, mark()).get();
+        return last == null ? null : last.key();
+    }
+
     /// The writes within a range as they are now, in key order or backwards, whatever is written meanwhile. Gives
     /// null after the last.
     ///

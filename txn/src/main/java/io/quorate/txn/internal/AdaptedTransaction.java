@@ -368,6 +368,9 @@ public class AdaptedTransaction
     public void endRechecks() {}
 
     @Override
+    public void noteLeaving(ByteSlice oldKey) {}
+
+    @Override
     public void noteMove(ByteSlice oldKey, ByteSlice newKey) {}
 
     @Override

@@ -161,6 +161,9 @@ public interface StatementAccess {
 
     void delete(ByteSlice key);
 
+    /// Records that the row which the statement has deleted under a key will get a [#noteMove]. Other rows may take the key first.
+    void noteLeaving(ByteSlice oldKey);
+
     /// Records that the row which the statement has deleted under one key goes on under another. No key of a row may be the
     /// prefix of another.
     void noteMove(ByteSlice oldKey, ByteSlice newKey);

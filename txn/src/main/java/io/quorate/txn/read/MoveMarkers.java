@@ -1,6 +1,8 @@
 package io.quorate.txn.read;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
@@ -16,9 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// A transaction that moves a row also deletes a *marker*: the old key followed by the new one. That key never has a value, so
 /// no read sees it, and garbage collection removes it like any deletion. It sorts next to the old key, and so costs the commit
 /// no further region. A search for writes between two timestamps finds it.
+///
+/// One transaction may move several rows through one key. From cluster version 7 a marker therefore has two numbers: how many
+/// rows the transaction had moved from the old key before, and how many from the new one. A row that arrives with the number n
+/// leaves again by that key's marker number n, if there is one.
 public final class MoveMarkers {
     /// Snapshots have even timestamps.
     private static final long STEP = 2;
+
+    /// Follows the old key in a numbered marker. It sorts after the first byte of every row's key.
+    private static final int NUMBERED = 0xfe;
+
+    private static final int NUMBERS_BYTES = 1 + 2 * Integer.BYTES;
 
     /// Finds a key that another transaction wrote or deleted after one snapshot, and up to another.
     public interface WriteSearch {
@@ -44,6 +55,34 @@ public final class MoveMarkers {
         return oldKey.concat(newKey);
     }
 
+    /// Returns a numbered marker.
+    ///
+    /// @param departure how many rows the transaction has moved from the old key before this row
+    /// @param arrival how many rows it has moved from the new key before this row came
+    public static ByteSlice keyOf(ByteSlice oldKey, int departure, ByteSlice newKey, int arrival) {
+        ByteWriter out = numberedPrefix(oldKey);
+        out.putInt(departure);
+        out.putInt(arrival);
+        out.putRaw(newKey);
+        return out.intoSlice();
+    }
+
+    /// Returns the range of the numbered markers under a key, which are in the order of their departures.
+    public static KeyRange numberedRangeOf(ByteSlice oldKey) {
+        return KeyRange.prefix(numberedPrefix(oldKey).intoSlice());
+    }
+
+    public static int departureOf(ByteSlice oldKey, ByteSlice marker) {
+        return new ByteReader(marker.slice(oldKey.length() + 1)).getInt();
+    }
+
+    private static ByteWriter numberedPrefix(ByteSlice oldKey) {
+        ByteWriter out = new ByteWriter(2 * oldKey.length() + NUMBERS_BYTES);
+        out.putRaw(oldKey);
+        out.putByte(NUMBERED);
+        return out;
+    }
+
     /// Whether a row has left one of the keys between two snapshots.
     public boolean hasAnyMoved(SortedSet<ByteSlice> keys, Timestamp from, Timestamp to) {
         return !keys.isEmpty()
@@ -53,8 +92,8 @@ public final class MoveMarkers {
 
     /// Returns where the first commit between two snapshots that moved a row from the key has left it; null if there is none.
     public @Nullable Move firstMove(ByteSlice key, Timestamp from, Timestamp to) {
-        ByteSlice newKey = target(key, from, to);
-        if (newKey == null) {
+        ByteSlice marker = anyMarker(key, from, to);
+        if (marker == null) {
             return null;
         }
         long low = from.value();
@@ -62,16 +101,16 @@ public final class MoveMarkers {
         while (high - low > STEP) {
             Cancellation.check();
             long middle = middleOf(low, high);
-            ByteSlice earlier = target(key, new Timestamp(low), new Timestamp(middle));
+            ByteSlice earlier = anyMarker(key, new Timestamp(low), new Timestamp(middle));
             if (earlier == null) {
                 low = middle;
             } else {
                 high = middle;
-                newKey = earlier;
+                marker = earlier;
             }
         }
         lastFound = new Timestamp(high);
-        return new Move(finalKey(newKey, new Timestamp(low), lastFound), lastFound);
+        return new Move(finalKey(key, marker, new Timestamp(low), lastFound), lastFound);
     }
 
     /// Chooses the next snapshot of a bisection, strictly between the bounds.
@@ -84,24 +123,49 @@ public final class MoveMarkers {
         return Math.max((low + (high - low) / 2) / STEP, low / STEP + 1) * STEP;
     }
 
-    /// Follows a row that one commit has moved several times. The marker of a key that had a row before is that row's.
-    private ByteSlice finalKey(ByteSlice first, Timestamp before, Timestamp after) {
+    /// Follows the row that a key had before one commit through all moves of that commit.
+    ///
+    /// @param found any marker of that commit under the key
+    private ByteSlice finalKey(
+            ByteSlice start, ByteSlice found, Timestamp before, Timestamp after) {
         Set<ByteSlice> passed = new HashSet<>();
-        ByteSlice key = first;
-        while (passed.add(key)) {
-            ByteSlice next = target(key, before, after);
-            if (next == null || readers.apply(before).get(key) != null) {
-                break;
+        ByteSlice key = start;
+        ByteSlice marker =
+                isNumbered(key, found) && departureOf(key, found) > 0
+                        ? numberedMarker(key, 0, before, after)
+                        : found;
+        while (marker != null && passed.add(marker)) {
+            if (isNumbered(key, marker)) {
+                int arrival =
+                        new ByteReader(marker.slice(key.length() + 1 + Integer.BYTES)).getInt();
+                key = marker.slice(key.length() + NUMBERS_BYTES);
+                marker = numberedMarker(key, arrival, before, after);
+            } else {
+                key = marker.slice(key.length());
+                marker = anyMarker(key, before, after);
+                // Without numbers, the marker of a key that had a row before is taken for that
+                // row's.
+                if (marker != null && readers.apply(before).get(key) != null) {
+                    break;
+                }
             }
-            key = next;
         }
         return key;
     }
 
-    private @Nullable ByteSlice target(ByteSlice key, Timestamp from, Timestamp to) {
-        ByteSlice marker =
-                to.isAfter(from) ? search.firstWritten(List.of(rangeOf(key)), from, to) : null;
-        return marker == null ? null : marker.slice(key.length());
+    private static boolean isNumbered(ByteSlice oldKey, ByteSlice marker) {
+        return (marker.get(oldKey.length()) & 0xff) == NUMBERED;
+    }
+
+    private @Nullable ByteSlice numberedMarker(
+            ByteSlice key, int departure, Timestamp from, Timestamp to) {
+        ByteWriter prefix = numberedPrefix(key);
+        prefix.putInt(departure);
+        return search.firstWritten(List.of(KeyRange.prefix(prefix.intoSlice())), from, to);
+    }
+
+    private @Nullable ByteSlice anyMarker(ByteSlice key, Timestamp from, Timestamp to) {
+        return to.isAfter(from) ? search.firstWritten(List.of(rangeOf(key)), from, to) : null;
     }
 
     private static KeyRange rangeOf(ByteSlice oldKey) {

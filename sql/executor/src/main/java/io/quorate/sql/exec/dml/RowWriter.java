@@ -438,6 +438,7 @@ final class RowWriter implements TableWriter {
         }
         if (!oldKey.equals(newKey)) {
             statement.delete(oldKey);
+            statement.noteLeaving(oldKey);
             freedKeys.accept(oldKey);
             frame.context().call().noteRowMove(oldKey, null);
         } else if (changesKeyColumn(oldRow, newRow)) {

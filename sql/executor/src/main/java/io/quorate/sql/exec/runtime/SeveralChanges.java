@@ -136,6 +136,11 @@ final class SeveralChanges implements StatementAccess {
     }
 
     @Override
+    public void noteLeaving(ByteSlice oldKey) {
+        statement.noteLeaving(oldKey);
+    }
+
+    @Override
     public void noteMove(ByteSlice oldKey, ByteSlice newKey) {
         statement.noteMove(oldKey, newKey);
     }
