@@ -50,12 +50,14 @@ public final class AppliedPolicies {
     /// Whether binding the statement for this role would apply the same policies.
     ///
     /// @param bound a schema in which the statement's tables are as it found them
-    public boolean holdFor(Principal invoker, Schema bound) {
+    /// @param exemptsOwners whether FORCE ROW LEVEL SECURITY is suspended
+    public boolean holdFor(Principal invoker, Schema bound, boolean exemptsOwners) {
         if (!dependOnRole && invoker.schema().catalog() == bound.catalog()) {
             return true;
         }
         for (Use use : uses) {
-            if (!Objects.equals(use.policies(), policiesOf(use.table(), use.by(), invoker))) {
+            if (!Objects.equals(
+                    use.policies(), policiesOf(use.table(), use.by(), invoker, exemptsOwners))) {
                 return false;
             }
         }
@@ -85,13 +87,14 @@ public final class AppliedPolicies {
     }
 
     private static @Nullable List<PolicyDescriptor> policiesOf(
-            TableDescriptor table, long by, Principal invoker) {
+            TableDescriptor table, long by, Principal invoker, boolean exemptsOwners) {
         RowSecurity security = invoker.rowSecurityOf(table);
         if (!security.isEnabled()) {
             return null;
         }
         Principal reader = readerOf(by, invoker);
-        if (!reader.isLimitedByPolicies(table)) {
+        if (!reader.isLimitedByPolicies(table)
+                || (exemptsOwners && reader.owns(Securable.of(table)))) {
             return null;
         }
         List<PolicyDescriptor> policies = new ArrayList<>();
@@ -117,7 +120,10 @@ public final class AppliedPolicies {
         private boolean areLeftOut;
 
         @Nullable List<PolicyDescriptor> use(
-                TableDescriptor table, long by, @Nullable Principal invoker) {
+                TableDescriptor table,
+                long by,
+                @Nullable Principal invoker,
+                boolean exemptsOwners) {
             boolean isEnabled = table.rowSecurity().isEnabled();
             if (invoker == null) {
                 areLeftOut |= isEnabled;
@@ -126,7 +132,7 @@ public final class AppliedPolicies {
             dependOnRole |= isEnabled || invoker.rowSecurityOf(table).isEnabled();
             return uses.computeIfAbsent(
                             List.of(by, table.oid()),
-                            _ -> new Use(by, table, policiesOf(table, by, invoker)))
+                            _ -> new Use(by, table, policiesOf(table, by, invoker, exemptsOwners)))
                     .policies();
         }
 

@@ -250,9 +250,13 @@ public final class RequiredPrivileges {
         /// The policies that limit a table's rows; null if the role is exempt.
         ///
         /// @param invoker null where no role runs the statement
+        /// @param exemptsOwners whether FORCE ROW LEVEL SECURITY is suspended
         public @Nullable List<PolicyDescriptor> policies(
-                TableDescriptor table, long by, @Nullable Principal invoker) {
-            return policies.use(table, by, invoker);
+                TableDescriptor table,
+                long by,
+                @Nullable Principal invoker,
+                boolean exemptsOwners) {
+            return policies.use(table, by, invoker, exemptsOwners);
         }
 
         public RequiredPrivileges build() {

@@ -98,7 +98,7 @@ public final class CompiledPlan {
 
     /// Whether its [#reads] hold, and it has the role's row-level security policies.
     public boolean holdsFor(Schema schema, Principal role) {
-        return reads.holdIn(schema) && privileges.policies().holdFor(role, schema);
+        return reads.holdIn(schema) && privileges.policies().holdFor(role, schema, false);
     }
 
     /// Whether it locks nothing, and its runs may have an [only key][Execution#onlyKey].

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.BoundStatement.BoundConflict;
 import io.quorate.sql.algebra.BoundStatement.BoundInsert;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.bind.dml.ReturningBinder.Version;
 import io.quorate.sql.bind.query.CommonTables;
@@ -40,6 +41,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds INSERT.
@@ -100,10 +102,7 @@ public final class InsertBinder {
                                                 new ExpressionBinder(
                                                         binding, outer, Place.VALUES))))
                         : source.body() instanceof Query.Values values && source.isPlain()
-                                ? rowsOf(
-                                        values(insert, values, target, scope),
-                                        table,
-                                        values.position())
+                                ? rowsOf(insert, values, target, scope)
                                 : query(insert, source, target, scope);
         commonTables.sourceBound();
         BoundConflict conflict = new ConflictBinder(binding, queries, names, scope).bind(insert);
@@ -130,7 +129,7 @@ public final class InsertBinder {
         TableDescriptor table = target.table();
         Query source = insert.source();
         if (source != null && source.body() instanceof Query.Values values) {
-            List<List<Expr>> rows = values(insert, values, target, scope);
+            List<List<Expr>> rows = values(insert, values, target, scope).rows();
             Selection.refuseSets(rows, "VALUES", values.position());
             return rows.getFirst();
         }
@@ -143,12 +142,54 @@ public final class InsertBinder {
     }
 
     /// A single row of VALUES may hold set-returning functions, like a select list.
-    private Rel rowsOf(List<List<Expr>> rows, TableDescriptor table, int position) {
+    private Rel rowsOf(
+            DataStatement.Insert insert, Query.Values values, Target target, Scope scope) {
+        GivenRows given = values(insert, values, target, scope);
+        List<List<Expr>> rows = given.rows();
+        int position = values.position();
         if (rows.size() == 1 && rows.getFirst().stream().anyMatch(SetFunctions::occurIn)) {
             return SetFunctions.project(Rel.Values.ONE_ROW, rows.getFirst());
         }
         Selection.refuseSets(rows, "VALUES", position);
-        return binding.literals().rows(new Rel.Values(tableTypes(table), rows), position);
+        List<SqlType> types = tableTypes(target.table());
+        return rows.size() > 1 && given.dependOnOrder()
+                ? valuesBeforeDefaults(given, types, position)
+                : binding.literals().rows(new Rel.Values(types, rows), position);
+    }
+
+    /// Whole rows of the table.
+    ///
+    /// @param columns the positions of the columns that VALUES gives, in its order
+    private record GivenRows(List<List<Expr>> rows, List<Integer> columns) {
+        /// Whether the order of the table's columns is not that of evaluation, and a value could notice.
+        boolean dependOnOrder() {
+            boolean isTableOrder =
+                    IntStream.range(0, columns.size()).allMatch(i -> columns.get(i) == i);
+            return !isTableOrder
+                    && rows.stream()
+                            .anyMatch(row ->
+                                    columns.stream()
+                                            .map(row::get)
+                                            .anyMatch(value ->
+                                                    Exprs.hasSideEffects(value)
+                                                            || Exprs.callsRoutine(value)));
+        }
+    }
+
+    /// Computes each of several rows as PostgreSQL does: its values as they are written, and then the defaults of the other columns.
+    private Rel valuesBeforeDefaults(GivenRows given, List<SqlType> types, int position) {
+        List<Integer> columns = given.columns();
+        Rel.Values values =
+                new Rel.Values(
+                        columns.stream().map(types::get).toList(),
+                        given.rows().stream()
+                                .map(row -> columns.stream().map(row::get).toList())
+                                .toList());
+        List<Expr> row = new ArrayList<>(given.rows().getFirst());
+        for (int slot = 0; slot < columns.size(); slot++) {
+            row.set(columns.get(slot), new Expr.ColumnRef(slot, types.get(columns.get(slot))));
+        }
+        return new Rel.Project(binding.literals().rows(values, position), row);
     }
 
     private static List<SqlType> tableTypes(TableDescriptor table) {
@@ -190,7 +231,7 @@ public final class InsertBinder {
         return positions.stream().mapToInt(Integer::intValue).toArray();
     }
 
-    private List<List<Expr>> values(
+    private GivenRows values(
             DataStatement.Insert insert, Query.Values values, Target target, Scope scope) {
         TableDescriptor table = target.table();
         ExpressionBinder expressions = new ExpressionBinder(binding, scope, Place.VALUES);
@@ -216,7 +257,7 @@ public final class InsertBinder {
             }
             rows.add(row(insert, table, targets, given, expressions));
         }
-        return rows;
+        return new GivenRows(rows, IntStream.of(targets).distinct().boxed().toList());
     }
 
     /// Null for the default.

@@ -15,18 +15,25 @@ import org.jspecify.annotations.Nullable;
 /// @param format how literals are read
 /// @param role whose row-level security policies apply; null for definitions and for the system's own statements
 /// @param onRelation is given each relation that the statement names, also if binding then fails
+/// @param exemptsOwners whether FORCE ROW LEVEL SECURITY is suspended, as it is during the action of a foreign key
 public record BindContext(
         Schema schema,
         List<String> searchPath,
         SessionFormat format,
         @Nullable Principal role,
-        Consumer<Relation> onRelation) {
+        Consumer<Relation> onRelation,
+        boolean exemptsOwners) {
     public BindContext(
             Schema schema,
             List<String> searchPath,
             SessionFormat format,
             @Nullable Principal role) {
-        this(schema, searchPath, format, role, _ -> {});
+        this(schema, searchPath, format, role, _ -> {}, false);
+    }
+
+    /// Returns the context of a stored definition that the statement uses.
+    public BindContext withSearchPath(List<String> path) {
+        return new BindContext(schema, path, format, role, _ -> {}, exemptsOwners);
     }
 
     public BindContext(Schema schema, List<String> searchPath, SessionFormat format) {

@@ -61,6 +61,7 @@ public final class Binding {
     private final Map<Node, DeclaredType> declared = new IdentityHashMap<>();
     private final Map<Expression, Scope.Column> starColumns = new IdentityHashMap<>();
     private final Set<VersionColumn> systemColumns = EnumSet.noneOf(VersionColumn.class);
+    private boolean castsTids;
     private @Nullable Query cursorQuery;
     private boolean mayLackSystemColumn;
     private @Nullable Map<Expr, Expression> syntax;
@@ -119,12 +120,7 @@ public final class Binding {
         this.sources = query.sources();
         this.resolution = view == null ? outer.resolution : null;
         this.functions = outer.functions;
-        this.context =
-                new BindContext(
-                        outer.context.schema(),
-                        query.searchPath(),
-                        outer.context.format(),
-                        outer.context.role());
+        this.context = outer.context.withSearchPath(query.searchPath());
         this.parameters = outer.parameters;
         this.literals = outer.literals;
         this.view = view;
@@ -142,11 +138,7 @@ public final class Binding {
         this.functions = caller.functions;
         this.readsBoundBody = routine.hasBoundBody();
         BindContext session = statement.context;
-        this.context =
-                readsBoundBody
-                        ? new BindContext(
-                                session.schema(), List.of(), session.format(), session.role())
-                        : session;
+        this.context = readsBoundBody ? session.withSearchPath(List.of()) : session;
         this.parameters = parameters;
         this.literals = OpenLiterals.none();
         this.view = null;
@@ -205,7 +197,10 @@ public final class Binding {
     /// @param named the table, or the view through which the statement changes it
     public @Nullable List<PolicyDescriptor> policiesOf(TableDescriptor table, Relation named) {
         return privileges.policies(
-                table, privileges.readerBelow(named.oid(), reader), context.role());
+                table,
+                privileges.readerBelow(named.oid(), reader),
+                context.role(),
+                context.exemptsOwners());
     }
 
     /// For a condition of a table's policy. Its subqueries run with the privileges that count for the table.
@@ -233,6 +228,16 @@ public final class Binding {
     /// Gives the tables of the statement, but not those inside views, these columns.
     public void expose(Set<VersionColumn> columns) {
         systemColumns.addAll(columns);
+    }
+
+    /// Notes that the statement casts a `tid`, which may be that of a variable.
+    public void noteTidCast() {
+        statement().castsTids = true;
+    }
+
+    /// Whether the statement may compute values from a `ctid` or an `xmin`.
+    public boolean readsVersions() {
+        return statement().castsTids || !systemColumns.isEmpty();
     }
 
     /// Notes what an unqualified name was found to mean. If a system column has that name, the statement may be comparing the

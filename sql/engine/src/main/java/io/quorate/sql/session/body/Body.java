@@ -654,6 +654,7 @@ final class Body implements BodyRunner {
             if (portal instanceof QueryPortal query) {
                 query.declare();
             }
+            boolean isPure = portal instanceof RowPortal planned && planned.plan().canReadAhead();
             LoopRows rows =
                     new LoopRows(
                             portal instanceof RowPortal ran
@@ -662,7 +663,8 @@ final class Body implements BodyRunner {
                             (rowsMax, sink) ->
                                     portal.execute(rowsMax, sink)
                                             instanceof Portal.Outcome.Suspended,
-                            portal instanceof RowPortal planned && planned.plan().canReadAhead(),
+                            isPure,
+                            isPure || computesRowsAhead(),
                             bodies.workspaces(),
                             closed -> {
                                 loops.remove(closed);
@@ -684,6 +686,16 @@ final class Body implements BodyRunner {
         } finally {
             bodies.noteChange();
         }
+    }
+
+    /// Whether loops fetch batches even from a query with side effects. As in PostgreSQL, a procedure that may commit does not. A
+    /// delegate cannot tell whether its procedure may commit on the gateway.
+    private boolean computesRowsAhead() {
+        return switch (kind) {
+            case READING, VOLATILE -> true;
+            case PROCEDURE -> false;
+            case ATOMIC_PROCEDURE -> !transactions.starter().isDelegate();
+        };
     }
 
     private record Opened(StatementHandle description, Portal portal) {}
@@ -821,6 +833,7 @@ final class Body implements BodyRunner {
                             return cursor.execute(Math.min(rowsMax, 1), sink)
                                     instanceof Portal.Outcome.Suspended;
                         },
+                        false,
                         false,
                         bodies.workspaces(),
                         loops::remove);

@@ -31,20 +31,24 @@ final class LoopRows implements BodyRows {
     private final Workspace workspace;
     private HeldRows batch;
     private Iterator<@Nullable Object[]> rows = Collections.emptyIterator();
+    private final boolean prefetches;
     private int batchRows = FIRST_BATCH_ROWS;
     private boolean hasMore = true;
     private @Nullable QuorateException failure;
 
     /// @param isPure whether fetching has no side effects
+    /// @param prefetches whether rows are fetched in batches
     LoopRows(
             List<OutputColumn> columns,
             Source source,
             boolean isPure,
+            boolean prefetches,
             Workspaces workspaces,
             Consumer<LoopRows> onClose) {
         this.columns = columns;
         this.source = source;
         this.isPure = isPure;
+        this.prefetches = prefetches;
         this.workspaces = workspaces;
         this.onClose = onClose;
         workspace = workspaces.open();
@@ -59,7 +63,7 @@ final class LoopRows implements BodyRows {
     @Override
     public @Nullable Object @Nullable [] next() {
         if (!rows.hasNext() && hasMore) {
-            fetch(batchRows);
+            fetch(prefetches ? batchRows : 1);
             batchRows = BATCH_ROWS;
         }
         return rows.hasNext() ? rows.next() : null;

@@ -490,7 +490,8 @@ public final class StatementPlanner {
                                     session.searchPath(),
                                     format.withNames(new RecordedNames(format.names(), seen)),
                                     session.principal(),
-                                    relation -> named.add(relation.oid()));
+                                    relation -> named.add(relation.oid()),
+                                    session.isInReferentialAction());
                     return planning(statement, () -> how.apply(binder, context));
                 };
         try {
@@ -511,7 +512,9 @@ public final class StatementPlanner {
 
     /// Whether a bound statement has the row-level security policies of the session's role.
     public boolean hasPoliciesOfRole(Binder.Bound bound, Schema schema) {
-        return bound.privileges().policies().holdFor(session.principal(), schema);
+        return bound.privileges()
+                .policies()
+                .holdFor(session.principal(), schema, session.isInReferentialAction());
     }
 
     private Planner planner() {

@@ -141,7 +141,14 @@ record StatementCalls(
     public <T> T runReferentialAction(long tableOid, Supplier<T> action) {
         return session()
                 .roles()
-                .asOwnerOf(schema, tableOid, () -> functions.triggers().asInternalTrigger(action));
+                .asOwnerOf(
+                        schema,
+                        tableOid,
+                        () ->
+                                functions
+                                        .triggers()
+                                        .asInternalTrigger(
+                                                () -> session().asReferentialAction(action)));
     }
 
     @Override

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What names and values mean in a session now: its schema, search path, format and role. It also takes notices.
@@ -48,6 +49,7 @@ public final class SessionScope {
     private final DerivedSettings derived;
     private final NestedTableLog nestedTables = new NestedTableLog();
     private String currentQuery = "";
+    private boolean isInReferentialAction;
 
     /// @param names gives those behind the `reg…` types, for a schema and a search path
     public SessionScope(
@@ -93,6 +95,21 @@ public final class SessionScope {
 
     public SessionRoles roles() {
         return roles;
+    }
+
+    /// Runs the action of a foreign key. In it, and in the triggers that it fires, no policy limits the owner of a table.
+    public <T> T asReferentialAction(Supplier<T> action) {
+        boolean outer = isInReferentialAction;
+        isInReferentialAction = true;
+        try {
+            return action.get();
+        } finally {
+            isInReferentialAction = outer;
+        }
+    }
+
+    public boolean isInReferentialAction() {
+        return isInReferentialAction;
     }
 
     public NestedTableLog nestedTables() {

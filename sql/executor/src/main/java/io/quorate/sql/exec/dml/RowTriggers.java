@@ -105,7 +105,8 @@ final class RowTriggers {
             BiConsumer<TriggerDescriptor, @Nullable Object[]> check) {
         Event event = oldRow == null ? Event.INSERT : Event.UPDATE;
         @Nullable Object[] row = given.clone();
-        for (int i = 0; i < visible.size(); i++) {
+        // An insert has generated values only if an update has moved its row here.
+        for (int i = 0; event == Event.UPDATE && i < visible.size(); i++) {
             if (visible.get(i).isGenerated()) {
                 row[slots.applyAsInt(i)] = null;
             }

@@ -96,6 +96,14 @@ final class TreeWriter implements TableWriter {
         return stored;
     }
 
+    /// Computes the generated columns of an updated row, by the expressions of the partition that has its old key.
+    void computeGenerated(ByteSlice oldKey, @Nullable Object[] row) {
+        Member member = tree.memberOf(oldKey);
+        @Nullable Object[] stored = stored(member, row);
+        writerOf(member).compute(stored, false);
+        copyBack(member, stored, row);
+    }
+
     /// Whether the row belongs to that partition.
     boolean belongsTo(Member member, @Nullable Object[] row) {
         return tree.route(key -> frame.evaluate(members.keys().get(key), row))
@@ -178,6 +186,7 @@ final class TreeWriter implements TableWriter {
             writerOf(from).removeOld(oldKey, stored(from, oldRow), newKey, indexed(from, newRow));
         } else {
             writerOf(from).remove(oldKey, stored(from, oldRow));
+            frame.context().statement().noteLeaving(oldKey);
         }
     }
 

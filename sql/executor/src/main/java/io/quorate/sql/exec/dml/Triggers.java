@@ -205,6 +205,7 @@ public final class Triggers {
     /// For row triggers, a row that changes its partition is deleted and inserted. It stays deleted if a trigger skips the insert.
     private @Nullable Updated move(
             TreeWriter writer, ByteSlice key, @Nullable Object[] oldRow, @Nullable Object[] given) {
+        writer.computeGenerated(key, given);
         if (!at(key).allowDelete(Timing.BEFORE, oldRow)) {
             return null;
         }
