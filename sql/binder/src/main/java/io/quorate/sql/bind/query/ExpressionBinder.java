@@ -304,12 +304,38 @@ public final class ExpressionBinder {
     }
 
     private Expr cast(Expression.Cast cast) {
-        Expr value = castTo(type(cast.type()), cast.operand(), cast.position());
+        SqlType type = type(cast.type());
         long declared = domain(cast.type());
+        Expr value =
+                hasDomainElements(type, declared)
+                                && !(cast.operand() instanceof Compound.ArrayConstructor)
+                        ? castToDomainArray(type, bind(cast.operand()), cast.position())
+                        : castTo(type, cast.operand(), cast.position());
         if (declared != 0) {
             binding.declare(cast, DeclaredType.ofDomain(declared, binding.context().schema()));
         }
         return new Domains(binding).checked(value, declared);
+    }
+
+    private boolean hasDomainElements(SqlType type, long declared) {
+        return declared != 0
+                && type.kind() == TypeKind.ARRAY
+                && DeclaredDomains.partsOf(type, declared, binding.context().schema()).stream()
+                        .anyMatch(part -> part.declared() != 0);
+    }
+
+    /// Casts a value to an array of a domain. A text is read as input, which refuses an element that is too long.
+    private Expr castToDomainArray(SqlType type, Expr value, int position) {
+        if (Coercer.isUnknown(value)) {
+            return coercer.to(value, type, CastContext.ASSIGNMENT, position);
+        }
+        return value.type().kind().isString()
+                ? coercer.to(
+                        coercer.to(value, type.withTypmod(-1), CastContext.EXPLICIT, position),
+                        type,
+                        CastContext.ASSIGNMENT,
+                        position)
+                : coercer.to(value, type, CastContext.EXPLICIT, position);
     }
 
     /// The [declared type][DeclaredDomains] of a written type; 0 if it has no domain.

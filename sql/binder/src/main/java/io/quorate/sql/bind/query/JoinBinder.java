@@ -209,7 +209,9 @@ final class JoinBinder {
                         binding,
                         alias,
                         joined.withNames(
-                                List.of(new Scope.Table(alias.text(), null, shared, null, -1)),
+                                List.of(
+                                        new Scope.Table(alias.text(), null, shared, null, -1)
+                                                .withWhole(Scope.WholeRow.JOINED_RECORD)),
                                 shared));
         FromBinder.checkNames(joined, named, alias.position());
         return joined.withNames(
@@ -324,6 +326,10 @@ final class JoinBinder {
                                     : column.name(),
                             name));
         }
-        return joined.withNames(List.of(new Scope.Table(name, null, columns, null, -1)), columns);
+        return joined.withNames(
+                List.of(
+                        new Scope.Table(name, null, columns, null, -1)
+                                .withWhole(Scope.WholeRow.JOINED_RECORD)),
+                columns);
     }
 }

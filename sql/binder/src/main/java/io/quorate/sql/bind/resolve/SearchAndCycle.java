@@ -3,6 +3,7 @@ package io.quorate.sql.bind.resolve;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.bind.scope.Binding;
@@ -36,7 +37,8 @@ public final class SearchAndCycle {
 
     /// @param first its value in the non-recursive term
     /// @param next its value in the recursive term, where its own name means the parent's value
-    private record Added(Name name, Expression first, Expression next) {}
+    /// @param fields the names of the fields of the rows in its values; empty for the cycle mark
+    private record Added(Name name, Expression first, Expression next, List<String> fields) {}
 
     private final Binding binding;
     private final BiFunction<Scope, Expression, Expr> binder;
@@ -124,7 +126,7 @@ public final class SearchAndCycle {
     private void addSearch(With.Search search) {
         List<Expression> keys = keys(search.by(), "search");
         if (!search.breadthFirst()) {
-            addPath(search.set(), "search sequence", row(keys));
+            addPath(search.set(), "search sequence", row(keys), textsOf(search.by()));
             return;
         }
         Expression zero =
@@ -139,7 +141,8 @@ public final class SearchAndCycle {
                 search.set(),
                 "search sequence",
                 row(Stream.concat(Stream.of(zero), keys.stream()).toList()),
-                row(Stream.concat(Stream.of(deeper), keys.stream()).toList()));
+                row(Stream.concat(Stream.of(deeper), keys.stream()).toList()),
+                Stream.concat(Stream.of("*DEPTH*"), textsOf(search.by()).stream()).toList());
     }
 
     private void addCycle(With.Cycle cycle) {
@@ -155,8 +158,9 @@ public final class SearchAndCycle {
                 cycle.mark(),
                 "cycle mark",
                 mark(cycle, new Expression.BooleanLiteral(false, position)),
-                mark(cycle, wasVisited));
-        addPath(cycle.path(), "cycle path", key);
+                mark(cycle, wasVisited),
+                List.of());
+        addPath(cycle.path(), "cycle path", key, textsOf(cycle.columns()));
     }
 
     private Expression mark(With.Cycle cycle, Expression isCycle) {
@@ -167,12 +171,13 @@ public final class SearchAndCycle {
                 position);
     }
 
-    private void addPath(Name name, String role, Expression key) {
+    private void addPath(Name name, String role, Expression key, List<String> fields) {
         Expression step = new Compound.ArrayConstructor(List.of(key), position);
-        add(name, role, step, Expressions.binary(column(name), "||", step));
+        add(name, role, step, Expressions.binary(column(name), "||", step), fields);
     }
 
-    private void add(Name name, String role, Expression first, Expression next) {
+    private void add(
+            Name name, String role, Expression first, Expression next, List<String> fields) {
         if (names.contains(name.text())
                 || added.stream().anyMatch(each -> each.name().text().equals(name.text()))) {
             throw Errors.error(
@@ -181,7 +186,23 @@ public final class SearchAndCycle {
                             .formatted(role, name.text()),
                     name.position());
         }
-        added.add(new Added(name, first, next));
+        added.add(new Added(name, first, next, fields));
+    }
+
+    private static List<String> textsOf(List<Name> columns) {
+        return columns.stream().map(Name::text).toList();
+    }
+
+    /// Gives the row constructors in a value the names of their fields.
+    private static Expr named(Expr value, List<String> fields) {
+        return Exprs.rewrite(
+                value,
+                each ->
+                        each instanceof Expr.Row row
+                                        && row.names().isEmpty()
+                                        && row.children().size() == fields.size()
+                                ? new Expr.Row(row.children(), fields, false)
+                                : each);
     }
 
     private List<Expression> keys(List<Name> written, String clause) {
@@ -229,7 +250,7 @@ public final class SearchAndCycle {
         Scope row = over(input);
         for (Added each : added) {
             Expression expression = value.apply(each);
-            values.add(binder.apply(row, expression));
+            values.add(named(binder.apply(row, expression), each.fields()));
             columns.add(
                     OutputColumn.computed(each.name().text(), values.getLast().type())
                             .withDeclared(declaredType(expression)));

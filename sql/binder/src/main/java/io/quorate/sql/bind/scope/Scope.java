@@ -40,6 +40,8 @@ public record Scope(
         RECORD,
         /// Null where an outer join found no row.
         OPTIONAL_RECORD,
+        /// The row of a join with an alias. It is a row of NULLs where an outer join found none.
+        JOINED_RECORD,
         /// The only column itself: a function of FROM that answers plain values.
         VALUE
     }
