@@ -149,12 +149,17 @@ public sealed interface BoundStatement {
 
     /// As [#mapSource], and also for the WITH queries of a change and the subqueries in its other clauses.
     default BoundStatement mapQueries(UnaryOperator<Rel> mapping) {
-        return map(mapping, mapping);
+        return mapParts(mapping, clause -> mapSubqueries(clause, mapping));
+    }
+
+    /// Maps the source and the WITH queries of the statement, and the expressions of its other clauses.
+    default BoundStatement mapParts(UnaryOperator<Rel> queries, UnaryOperator<Expr> clauses) {
+        return map(queries, queries, clauses);
     }
 
     /// The statement with another relation in the place of its query or of the rows that it changes.
     default BoundStatement mapSource(UnaryOperator<Rel> mapping) {
-        return map(mapping, UnaryOperator.identity());
+        return map(mapping, UnaryOperator.identity(), UnaryOperator.identity());
     }
 
     private static List<Rel.CommonTable> mapTables(
@@ -174,46 +179,47 @@ public sealed interface BoundStatement {
                                 : each);
     }
 
-    private static List<Assignment> mapSubqueries(
-            List<Assignment> assignments, UnaryOperator<Rel> mapping) {
+    private static List<Assignment> mapAssignments(
+            List<Assignment> assignments, UnaryOperator<Expr> mapping) {
         return assignments.stream()
-                .map(each -> new Assignment(each.position(), mapSubqueries(each.value(), mapping)))
+                .map(each -> new Assignment(each.position(), mapping.apply(each.value())))
                 .toList();
     }
 
-    private static List<Expr> mapRow(List<Expr> row, UnaryOperator<Rel> mapping) {
-        return row.stream().map(each -> mapSubqueries(each, mapping)).toList();
+    private static List<Expr> mapRow(List<Expr> row, UnaryOperator<Expr> mapping) {
+        return row.stream().map(mapping).toList();
     }
 
-    private static BoundConflict mapConflict(BoundConflict conflict, UnaryOperator<Rel> mapping) {
+    private static BoundConflict mapConflict(BoundConflict conflict, UnaryOperator<Expr> mapping) {
         return new BoundConflict(
                 conflict.arbiters,
                 conflict.inferred,
                 conflict.updates,
-                mapSubqueries(conflict.assignments, mapping),
-                conflict.where == null ? null : mapSubqueries(conflict.where, mapping));
+                mapAssignments(conflict.assignments, mapping),
+                conflict.where == null ? null : mapping.apply(conflict.where));
     }
 
-    private static MergeBranch mapBranch(MergeBranch branch, UnaryOperator<Rel> mapping) {
+    private static MergeBranch mapBranch(MergeBranch branch, UnaryOperator<Expr> mapping) {
         return new MergeBranch(
                 branch.matched,
-                branch.condition == null ? null : mapSubqueries(branch.condition, mapping),
+                branch.condition == null ? null : mapping.apply(branch.condition),
                 switch (branch.action) {
                     case MergeAction.Update update ->
-                            new MergeAction.Update(mapSubqueries(update.assignments, mapping));
+                            new MergeAction.Update(mapAssignments(update.assignments, mapping));
                     case MergeAction.Insert insert ->
                             new MergeAction.Insert(mapRow(insert.row, mapping));
                     case MergeAction.Delete _, MergeAction.Nothing _ -> branch.action;
                 });
     }
 
-    private BoundStatement map(UnaryOperator<Rel> mapping, UnaryOperator<Rel> others) {
+    private BoundStatement map(
+            UnaryOperator<Rel> mapping, UnaryOperator<Rel> tables, UnaryOperator<Expr> others) {
         return switch (this) {
             case BoundQuery(Rel rel, var columns, var types, boolean locks) ->
                     new BoundQuery(mapping.apply(rel), columns, types, locks);
             case BoundInsert insert ->
                     new BoundInsert(
-                            mapTables(insert.with, others),
+                            mapTables(insert.with, tables),
                             insert.table,
                             mapping.apply(insert.source),
                             insert.conflict == null ? null : mapConflict(insert.conflict, others),
@@ -224,10 +230,10 @@ public sealed interface BoundStatement {
                             insert.parameterTypes);
             case BoundUpdate update ->
                     new BoundUpdate(
-                            mapTables(update.with, others),
+                            mapTables(update.with, tables),
                             update.table,
                             mapping.apply(update.source),
-                            mapSubqueries(update.assignments, others),
+                            mapAssignments(update.assignments, others),
                             update.reached,
                             update.returns,
                             mapRow(update.returning, others),
@@ -235,7 +241,7 @@ public sealed interface BoundStatement {
                             update.parameterTypes);
             case BoundDelete delete ->
                     new BoundDelete(
-                            mapTables(delete.with, others),
+                            mapTables(delete.with, tables),
                             delete.table,
                             mapping.apply(delete.source),
                             delete.reached,
@@ -245,7 +251,7 @@ public sealed interface BoundStatement {
                             delete.parameterTypes);
             case BoundMerge merge ->
                     new BoundMerge(
-                            mapTables(merge.with, others),
+                            mapTables(merge.with, tables),
                             merge.table,
                             mapping.apply(merge.source),
                             merge.branches.stream().map(each -> mapBranch(each, others)).toList(),

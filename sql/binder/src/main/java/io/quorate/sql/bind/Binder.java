@@ -32,6 +32,7 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.version.VersionComparisons;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -152,7 +153,11 @@ public final class Binder {
                     ErrorCode.TOO_MANY_COLUMNS,
                     "target lists can have at most " + COLUMNS_MAX + " entries");
         }
-        return new Bound(bound, binding.privileges());
+        return new Bound(
+                binding.readsVersions() && binding.isForExecution()
+                        ? VersionComparisons.guard(bound)
+                        : bound,
+                binding.privileges());
     }
 
     /// The query of a materialized view.

@@ -150,6 +150,9 @@ public final class Coercer {
         if (expr instanceof Constant constant && constant.value() == null) {
             return Constant.nullOf(type);
         }
+        if (source.sameTypeAs(SqlType.TID)) {
+            binding.noteTidCast();
+        }
         return new Expr.Cast(
                 castsJsonNull(source, type) ? withoutJsonNull(expr) : expr,
                 type,

@@ -8,6 +8,7 @@ import io.quorate.sql.type.Types;
 import io.quorate.sql.type.numeric.Numeric;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Binds the remainder of the transaction's id by 2^32, and its AND with 2^32 - 1, which stood for the cast to `xid` before PostgreSQL 13.
 /// They give the `xid` here too, although that is not the low half of the id. Operators and their functions must agree on this.
@@ -30,15 +31,25 @@ public final class ShortIds {
     ///
     /// @param arguments converted to the callee's types
     public static Expr.Call call(Callee callee, List<Expr> arguments) {
+        return call(callee, arguments, ShortIds::isCurrentId);
+    }
+
+    /// As [#call], for a result that is compared with `xmin`. There any value of 64 bits counts as an id.
+    public static Expr.Call ofAnyId(Expr.Call call) {
+        Expr.Call shortened = call(call.callee(), call.children(), _ -> true);
+        return shortened.callee().equals(call.callee()) ? call : shortened;
+    }
+
+    private static Expr.Call call(Callee callee, List<Expr> arguments, Predicate<Expr> isId) {
         Callee chosen =
                 switch (callee.oid()) {
                     case INT8_MOD, MOD_OF_INT8, MOD_OF_NUMERIC, NUMERIC_MOD ->
-                            isCurrentId(arguments.getFirst())
+                            isId.test(arguments.getFirst())
                                     ? shortening(callee, ID_MOD, 0, MODULUS)
                                     : callee;
                     case INT8_AND -> {
-                        int position = isCurrentId(arguments.getFirst()) ? 0 : 1;
-                        yield isCurrentId(arguments.get(position))
+                        int position = isId.test(arguments.getFirst()) ? 0 : 1;
+                        yield isId.test(arguments.get(position))
                                 ? shortening(callee, ID_AND, position, MODULUS - 1)
                                 : callee;
                     }

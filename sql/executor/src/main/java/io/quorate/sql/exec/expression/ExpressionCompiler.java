@@ -185,7 +185,12 @@ public final class ExpressionCompiler {
 
     private Evaluator quantifiedArray(Expr.QuantifiedArray expr) {
         Evaluator left = compile(expr.left());
-        Evaluator array = compile(expr.array());
+        Evaluator array =
+                hashesLists
+                                && expr.array() instanceof Expr.Call call
+                                && HashedLists.convertsTids(call)
+                        ? HashedLists.convertedOnce(call, compile(call.children().getFirst()))
+                        : compile(expr.array());
         Evaluator hashed = hashesLists ? HashedLists.quantifiedArray(expr, left, array) : null;
         return hashed != null ? hashed : Conditions.quantifiedArray(expr, left, array);
     }

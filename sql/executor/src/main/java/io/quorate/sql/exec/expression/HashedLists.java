@@ -82,8 +82,39 @@ final class HashedLists {
     /// Whether it converts a fixed array to the keys of rows. Other stable calls can change between the fetches of a cursor.
     private static boolean isFixedRowKeys(Expr array) {
         return array instanceof Expr.Call call
-                && call.callee().oid() == Tids.KEYS_FUNCTION_OID
-                && call.children().stream().allMatch(EqualityList::isFixed);
+                && convertsTids(call)
+                && call.children().stream()
+                        .allMatch(each -> EqualityList.isFixed(each) || isFixedRowKeys(each));
+    }
+
+    /// Whether a call converts or checks saved values of `ctid`.
+    static boolean convertsTids(Expr.Call call) {
+        return call.callee().oid() == Tids.KEYS_FUNCTION_OID
+                || call.callee().oid() == Tids.SAVED_FUNCTION_OID;
+    }
+
+    /// Evaluates a call that [#convertsTids] once for each array, so that the result stays the same object and is hashed.
+    @SuppressWarnings(
+            "ReferenceEquality") // Comparing the elements would cost as much as the conversion.
+    static Evaluator convertedOnce(Expr.Call call, Evaluator array) {
+        Object key = new Object();
+        return (frame, row) -> {
+            Object given = array.evaluate(frame, row);
+            LastConversion last = frame.statement().kept(key, LastConversion::new);
+            if (given != last.given) {
+                last.result =
+                        call.callee()
+                                .implementation()
+                                .call(frame.call(), new @Nullable Object[] {given});
+                last.given = given;
+            }
+            return last.result;
+        };
+    }
+
+    private static final class LastConversion {
+        private @Nullable Object given;
+        private @Nullable Object result;
     }
 
     /// The array that an expression met last. It is hashed when it comes again, as that of a parameter, of a subquery or of

@@ -21,6 +21,8 @@ final class TidForm extends ValueForm<ByteSlice> {
     private static final Pattern POSITION =
             Pattern.compile("\\s*\\(\\s*(\\d{1,10}),\\s*(\\d{1,5})\\)\\s*");
     private static final Pattern LONG_FORM = Pattern.compile("\\(\\p{XDigit}+\\)");
+    private static final Pattern SAVED_LONG_FORM = Pattern.compile("\\((\\p{XDigit}{2}){7,}+\\)");
+    private static final Pattern ASSIGNED_POSITION = Pattern.compile("\\([23]\\d{9},\\d{1,5}\\)");
     private static final String KEY_HINT = "Compare the key of a row with ctid::bytea.";
     private static final int POSITION_BYTES = 6;
     private static final long BLOCK_MAX = 0xffff_ffffL;
@@ -116,6 +118,19 @@ final class TidForm extends ValueForm<ByteSlice> {
     @Override
     public int compare(ByteSlice left, ByteSlice right) {
         return left.compareTo(right);
+    }
+
+    /// See [Tids#currentText]. Inside a longer text, only a position that a session may have assigned counts as a `tid`.
+    String refresh(String text, SessionFormat session) {
+        if (POSITION.matcher(text).matches() || SAVED_LONG_FORM.matcher(text).matches()) {
+            ByteSlice tid = parse(text, session);
+            Tids.requireRow(tid);
+            Tids.requireCurrent(tid, session.positions());
+            return format(tid, session);
+        }
+        return ASSIGNED_POSITION
+                .matcher(text)
+                .replaceAll(found -> format(parse(found.group(), session), session));
     }
 
     private static boolean isLongForm(ByteSlice bytes) {

@@ -15,6 +15,12 @@ public final class Tids {
     /// The internal function that applies [#keyFromClient] to the elements of an array.
     public static final int KEYS_FUNCTION_OID = -998_004;
 
+    /// The internal function that applies [#currentText] or [#currentKey] to a value, or to the elements of an array.
+    public static final int SAVED_FUNCTION_OID = -998_023;
+
+    /// The bytes of a row's key that name its table's storage and primary key.
+    private static final int KEY_PREFIX_BYTES = 7;
+
     /// Sorts before the first byte of any row's key.
     static final ByteSlice POSITION_MARK = ByteSlice.utf8("(");
 
@@ -84,6 +90,20 @@ public final class Tids {
                             "Adding, dropping or rebuilding a primary key changes the ctid of every row.")
                     .withHint("Read ctid again after the schema change.");
         }
+    }
+
+    /// Returns a saved key of a row, after [#requireCurrent]. Fewer bytes than any key has, such as the first bound of a range, pass.
+    public static ByteSlice currentKey(ByteSlice key, RowPositions positions) {
+        if (key.length() > KEY_PREFIX_BYTES) {
+            requireCurrent(key, positions);
+        }
+        return key;
+    }
+
+    /// Returns a saved text in which each `tid` has the form that the session shows for its row now. Throws what a cast to
+    /// `tid` and a comparison with `ctid` would throw.
+    public static String currentText(String saved, SessionFormat session) {
+        return new TidForm().refresh(saved, session);
     }
 
     static boolean isPosition(ByteSlice tid) {
