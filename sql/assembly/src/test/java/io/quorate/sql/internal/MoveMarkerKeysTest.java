@@ -48,6 +48,8 @@ class MoveMarkerKeysTest {
         KeyNames names = new KeyNames(catalog);
         assertThat(rows).hasSize(2).allMatch(row -> names.rowOf(row) != null);
         assertThat(names.rowOf(rows.getFirst().concat(rows.getLast()))).isNull();
+        ByteSlice numbers = ByteSlice.wrap(new byte[] {(byte) 0xfe, 0, 0, 0, 1, 0, 0, 0, 2});
+        assertThat(names.rowOf(rows.getFirst().concat(numbers).concat(rows.getLast()))).isNull();
     }
 
     private static void read(Transaction raw, KeyRange range, Consumer<KeyValue> action) {

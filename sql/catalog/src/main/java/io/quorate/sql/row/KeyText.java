@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// Keys for people: `accounts/42` for a row, `accounts@accounts_name_idx/ann/…` for an index entry, and hexadecimal
 /// for what cannot be decoded. A hash bucket precedes the values: `events/#3/42`.
 public final class KeyText {
+    /// The tag and the two numbers that may stand between the keys of a move marker.
+    private static final int MOVE_NUMBERS_BYTES = 1 + 2 * Integer.BYTES;
+
     /// A wider `char(n)` is shown without its padding, which the key lacks and which can take megabytes.
     private static final int PADDED_TYPMOD_MAX = 1_024;
 
@@ -61,7 +64,10 @@ public final class KeyText {
         } catch (CorruptBytes noRowKey) {
             return false;
         }
-        return in.getRaw(in.remaining()).startsWith(Keys.ROWS);
+        ByteSlice rest = in.getRaw(in.remaining());
+        return rest.startsWith(Keys.ROWS)
+                || (rest.length() > MOVE_NUMBERS_BYTES
+                        && rest.slice(MOVE_NUMBERS_BYTES).startsWith(Keys.ROWS));
     }
 
     private @Nullable Owner ownerOf(ByteSlice key) {
