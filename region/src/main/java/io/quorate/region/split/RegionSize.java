@@ -159,7 +159,8 @@ public final class RegionSize {
                 : Math.max(known.bytes(), estimate(engine, range));
     }
 
-    /// The engine's estimate, cached, for placement. For any thread.
+    /// The engine's estimate, cached, for placement. For any thread. It is 0 only for an empty
+    /// region, since dropped rows must keep a region in their zones.
     public long approximateBytes(Supplier<KeyRange> region) {
         long removalsNow = removals.get();
         long writtenNow = written.get();
@@ -171,6 +172,7 @@ public final class RegionSize {
                         == 0;
         if (known == null
                 || known.removals() != removalsNow
+                || (known.bytes() == 0 && writtenNow != known.written())
                 || writtenNow - known.written() >= APPROXIMATION_BYTES
                 || (hasExpired && known.bytes() >= APPROXIMATION_BYTES)) {
             known = new Measure(estimate(engine, range), false, removalsNow, writtenNow);
