@@ -120,6 +120,11 @@ public final class PlacementRules {
         return rulesOf(keys).allMatch(rule -> rule.admits(zone));
     }
 
+    /// Whether the rules of all these keys have the `replicaZones` of another rule.
+    public boolean haveZonesOf(KeySpan keys, PlacementRule other) {
+        return rulesOf(keys).allMatch(rule -> rule.replicaZones().equals(other.replicaZones()));
+    }
+
     /// Describes the first rule that a group with these replicas [breaks][PlacementRule#violationBy]; null if it meets all.
     ///
     /// @param keys null for the oracle

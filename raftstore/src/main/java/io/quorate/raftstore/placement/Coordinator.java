@@ -17,7 +17,6 @@ import io.quorate.raftstore.placement.scheduler.ClusterState;
 import io.quorate.raftstore.placement.scheduler.Home;
 import io.quorate.raftstore.placement.scheduler.Operator;
 import io.quorate.raftstore.placement.scheduler.Scheduler;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -26,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +51,8 @@ final class Coordinator {
 
     /// A report that changed and changed back between two heartbeats keeps its stamp, so a plan is not trusted forever.
     private static final int SKIPPED_ROUNDS_MAX = 60;
+
+    private static final int AWAITED_STEPS_PER_ROUND = 10;
 
     private final Env env;
     private final PlacementConfig config;
@@ -170,27 +172,10 @@ final class Coordinator {
 
     private void plan(Roster roster, Inputs inputs, boolean maySpread) {
         plans.increment();
-        TreeMap<NodeId, Boolean> live = new TreeMap<>();
-        roster.nodes()
-                .forEach((id, node) -> {
-                    if (node.isLive()) {
-                        live.put(id, true);
-                    }
-                });
-        ClusterState state =
-                new ClusterState(
-                        roster,
-                        inputs.overdue(),
-                        callAll(PlacementWire.REPORT, live),
-                        config,
-                        inputs.rules(),
-                        regions.regions().limits(),
-                        inputs.goal(),
-                        maySpread,
-                        quietSpreads > BALANCED_SPREADS);
-        TreeMap<NodeId, List<Operator>> byLeader = new TreeMap<>();
-        for (Operator operator : Scheduler.plan(state)) {
-            byLeader.computeIfAbsent(operator.leader(), _ -> new ArrayList<>()).add(operator);
+        ClusterState state = collect(roster, inputs, inputs.rules(), maySpread);
+        List<Operator> planned = Scheduler.plan(state);
+        SortedMap<NodeId, List<Operator>> byLeader = byLeader(planned);
+        if (!planned.isEmpty()) {
             quietSpreads = 0;
         }
         byLeader.forEach((node, operators) -> noteSpread(roster.sightOf(node), operators));
@@ -200,6 +185,49 @@ final class Coordinator {
         if (state.isComplete() && byLeader.isEmpty() && empty.isEmpty()) {
             settled = inputs;
         }
+        if (!state.awaitedAmong(planned).isEmpty()) {
+            continueAwaitedMoves(roster, inputs);
+        }
+    }
+
+    /// Takes further steps of the moves that a statement may be waiting for, without waiting a round
+    /// for each. A plan can be empty while a leader changes, so only two in a row end this.
+    private void continueAwaitedMoves(Roster roster, Inputs inputs) {
+        int emptyPlans = 0;
+        for (int step = 1; step < AWAITED_STEPS_PER_ROUND && emptyPlans < 2; step++) {
+            env.tasks().sleepNanos(config.lookMillis() * NANOS_PER_MILLI / AWAITED_STEPS_PER_ROUND);
+            ClusterState state = collect(roster, inputs, regions.rules(), false);
+            List<Operator> awaited = state.awaitedAmong(Scheduler.plan(state));
+            callAll(PlacementWire.OPERATORS, byLeader(awaited));
+            emptyPlans = awaited.isEmpty() ? emptyPlans + 1 : 0;
+        }
+    }
+
+    private ClusterState collect(
+            Roster roster, Inputs inputs, @Nullable PlacementRules rules, boolean maySpread) {
+        TreeMap<NodeId, Boolean> live = new TreeMap<>();
+        roster.nodes()
+                .forEach((id, node) -> {
+                    if (node.isLive()) {
+                        live.put(id, true);
+                    }
+                });
+        return new ClusterState(
+                roster,
+                inputs.overdue(),
+                callAll(PlacementWire.REPORT, live),
+                config,
+                rules,
+                regions.regions().limits(),
+                inputs.goal(),
+                maySpread,
+                quietSpreads > BALANCED_SPREADS);
+    }
+
+    private static SortedMap<NodeId, List<Operator>> byLeader(List<Operator> operators) {
+        return operators.stream()
+                .collect(
+                        Collectors.groupingBy(Operator::leader, TreeMap::new, Collectors.toList()));
     }
 
     private void noteSpread(Roster.Sight node, List<Operator> operators) {

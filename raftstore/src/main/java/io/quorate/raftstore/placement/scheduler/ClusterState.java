@@ -2,16 +2,19 @@ package io.quorate.raftstore.placement.scheduler;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.internal.PlacedRegions;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.StoreReport;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,6 +38,40 @@ public record ClusterState(
         Home.@Nullable Goal goal,
         boolean maySpread,
         boolean isBalanced) {
+
+    private static final long SMALL_BYTES_MAX = 1 << 20;
+
+    /// Selects the operators that a writer of new storage may be waiting for: those of regions that
+    /// have to be split between zones, and of small ones with a replica outside their zones.
+    public List<Operator> awaitedAmong(List<Operator> operators) {
+        if (rules == null || operators.isEmpty() || !rules.hasZones()) {
+            return List.of();
+        }
+        Set<GroupId> awaited = new HashSet<>();
+        for (StoreReport report : reports) {
+            StoreReport.Sizes sizes = report.sizes();
+            for (int i = 0; sizes != null && i < report.led().size(); i++) {
+                GroupReport group = report.led().get(i);
+                if (isAwaited(group, sizes.led().get(i).bytes(), rules)) {
+                    awaited.add(group.id());
+                }
+            }
+        }
+        return operators.stream().filter(each -> awaited.contains(each.group())).toList();
+    }
+
+    private boolean isAwaited(GroupReport group, long bytes, PlacementRules known) {
+        KeySpan keys = group.keys();
+        if (keys == null) {
+            return false;
+        }
+        PlacementRule rule = known.ruleAt(keys.start());
+        return !known.haveZonesOf(keys, rule)
+                || (bytes <= SMALL_BYTES_MAX
+                        && group.members().all().stream()
+                                .map(node -> roster.sightOf(node).record().zone())
+                                .anyMatch(zone -> !rule.admits(zone)));
+    }
 
     /// Whether every live node reported, so that counts of replicas and leaders can be compared.
     public boolean isComplete() {

@@ -311,11 +311,14 @@ final class PlannedGroup {
     }
 
     /// Orders by health, then by the distance from the rule's zones, then by crowding, then by the node's weight.
+    /// A voter that is merely down outlasts one that is farther from the zones.
     private boolean isWeaker(StoreTally voter, StoreTally other, @Nullable StoreTally successor) {
-        if (illness(voter) != illness(other)) {
+        boolean bothStay = !voter.isLeaving() && !other.isLeaving();
+        boolean differInDistance = distanceTo(voter) != distanceTo(other);
+        if (illness(voter) != illness(other) && !(bothStay && differInDistance)) {
             return illness(voter) > illness(other);
         }
-        if (distanceTo(voter) != distanceTo(other)) {
+        if (differInDistance) {
             return distanceTo(voter) > distanceTo(other);
         }
         int order = Long.compare(crowdingOf(voter, successor), crowdingOf(other, successor));

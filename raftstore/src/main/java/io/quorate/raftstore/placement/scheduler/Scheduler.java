@@ -112,6 +112,10 @@ public final class Scheduler {
         StoreTally pinned = group.pinned;
         if (!group.isHealthy()) {
             drain(group);
+            // New storage waits for this move, which a node that is down elsewhere must not delay.
+            if (!group.isBusy && group.misplacement() > 0 && plan.canFill(group) && !group.isHeld) {
+                spread(group);
+            }
         } else if (pinned != null && !group.contains(pinned)) {
             if (plan.canFill(group) && plan.targets.isOpen(pinned)) {
                 plan.addLearner(group, pinned, group.weakestFollower(pinned));

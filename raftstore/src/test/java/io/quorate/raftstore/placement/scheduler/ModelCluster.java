@@ -267,6 +267,11 @@ final class ModelCluster {
         set(record(new NodeId(node)).withState(NodeRecord.State.DECOMMISSIONING), Liveness.LIVE);
     }
 
+    /// Makes a node that leads nothing silent, but not yet dead.
+    void disconnect(int node) {
+        set(record(new NodeId(node)), Liveness.UNREACHABLE);
+    }
+
     /// Its groups elect other leaders.
     void kill(int node) {
         NodeId id = new NodeId(node);

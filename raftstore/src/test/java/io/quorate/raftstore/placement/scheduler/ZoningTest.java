@@ -171,6 +171,19 @@ class ZoningTest {
         assertThat(sitesOf(cluster, ByteSlice.of(1))).containsExactly("ap", "eu", "us");
     }
 
+    @ParameterizedTest
+    @CsvSource({"2", "3"})
+    void aRegionMovesIntoItsSiteWhileOneOfItsNodesIsDown(int down) {
+        ModelCluster cluster = new ModelCluster(1);
+        cluster.addNodesIn("us/a", "us/b", "eu/a", "eu/b", "eu/c");
+        cluster.addRegion();
+        cluster.moveLeader(TABLE.start(), 1);
+        cluster.disconnect(down);
+        cluster.setRule(TABLE, IN_EU);
+        cluster.converge();
+        assertThat(sitesOf(cluster, TABLE.start())).containsExactly("eu", "eu", "eu");
+    }
+
     @Test
     void theDataOfADroppedTableStaysInItsSiteUntilItIsCollected() {
         ModelCluster cluster = threeSites(1);
