@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
+import io.quorate.sql.catalog.part.TablePlacement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -240,14 +241,17 @@ public record DatabaseDescriptor(
     }
 
     /// A new database with this one as its template: as in PostgreSQL, without its options and settings.
+    /// It keeps the placement rule, so that the copied rows stay in their zones.
     public DatabaseDescriptor copyAs(long newOid, String newName) {
+        Map<String, String> rule = new LinkedHashMap<>(settings);
+        rule.keySet().retainAll(TablePlacement.RULE);
         return new DatabaseDescriptor(
                 newOid,
                 newName,
                 -1,
                 true,
                 false,
-                Map.of(),
+                rule,
                 extensions,
                 hasInitialPublic,
                 searchConfigurations,
