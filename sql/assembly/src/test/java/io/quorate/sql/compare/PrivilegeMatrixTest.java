@@ -8,12 +8,13 @@ import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.testing.DefaultTier;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /// Runs every statement as every role, here and on PostgreSQL, and compares whether and how it is refused. Each runs in
 /// a transaction that is rolled back.
 @DefaultTier
-final class PrivilegeMatrixTest {
+public final class PrivilegeMatrixTest {
     private static final List<String> ROLES =
             List.of(
                     "stranger",
@@ -41,20 +42,22 @@ final class PrivilegeMatrixTest {
 
     @Test
     void refusalsArePostgresqls() throws IOException, InterruptedException {
+        try (Session session =
+                new LoneNode().engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
+            compare(sql -> Statements.answer(session, sql));
+        }
+    }
+
+    /// Runs the matrix in a superuser's session on an empty cluster.
+    public static void compare(Function<String, List<String>> quorate)
+            throws IOException, InterruptedException {
         List<String> lines =
-                Files.readAllLines(script()).stream()
-                        .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                        .toList();
+                script().lines().filter(line -> !line.isBlank() && !line.startsWith("#")).toList();
         int divider = lines.indexOf("----");
         List<String> differences = new ArrayList<>();
         Set<String> outcomes = new HashSet<>();
         try (PostgresServer server = PostgresServer.start();
-                PostgresConnection postgres = server.connect();
-                Session session =
-                        new LoneNode()
-                                .engine()
-                                .open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
-            Function<String, List<String>> quorate = sql -> Statements.answer(session, sql);
+                PostgresConnection postgres = server.connect()) {
             for (String setup : lines.subList(0, divider)) {
                 assertThat(outcome(quorate.apply(setup)))
                         .as(setup)
@@ -95,8 +98,10 @@ final class PrivilegeMatrixTest {
                 .orElse("done");
     }
 
-    private static Path script() {
-        Path inModule = Path.of("src/test/resources/privilege-matrix.sql");
-        return Files.exists(inModule) ? inModule : Path.of("sql/assembly").resolve(inModule);
+    private static String script() throws IOException {
+        try (InputStream in =
+                PrivilegeMatrixTest.class.getResourceAsStream("/privilege-matrix.sql")) {
+            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 }

@@ -10,11 +10,12 @@ import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /// session runs them all, so each role meets the cached plans of the others.
 @Scaled
 @DefaultTier
-final class RowSecurityMatrixTest {
+public final class RowSecurityMatrixTest {
     private static final List<String> ROLES =
             Tier.isLong()
                     ? List.of("exempt", "ann", "owner", "bob", "clerk", "aloof", "heir")
@@ -37,19 +38,20 @@ final class RowSecurityMatrixTest {
 
     @Test
     void rolesSeeAndChangeWhatTheyDoInPostgresql() throws IOException, InterruptedException {
-        List<String> lines =
-                Files.readAllLines(script()).stream()
-                        .filter(line -> !line.startsWith("#"))
-                        .toList();
+        try (Session session =
+                new LoneNode().engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
+            compare(sql -> Statements.answer(session, sql));
+        }
+    }
+
+    /// Runs the matrix in a superuser's session on an empty cluster.
+    public static void compare(Function<String, List<String>> quorate)
+            throws IOException, InterruptedException {
+        List<String> lines = script().lines().filter(line -> !line.startsWith("#")).toList();
         int divider = lines.indexOf("----");
         List<String> differences = new ArrayList<>();
         try (PostgresServer server = PostgresServer.start();
-                PostgresConnection postgres = server.connect();
-                Session session =
-                        new LoneNode()
-                                .engine()
-                                .open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
-            Function<String, List<String>> quorate = sql -> Statements.answer(session, sql);
+                PostgresConnection postgres = server.connect()) {
             for (String setup : lines.subList(0, divider)) {
                 assertThat(quorate.apply(setup))
                         .as(setup)
@@ -84,8 +86,10 @@ final class RowSecurityMatrixTest {
         return answer;
     }
 
-    private static Path script() {
-        Path inModule = Path.of("src/test/resources/row-security-matrix.sql");
-        return Files.exists(inModule) ? inModule : Path.of("sql/assembly").resolve(inModule);
+    private static String script() throws IOException {
+        try (InputStream in =
+                RowSecurityMatrixTest.class.getResourceAsStream("/row-security-matrix.sql")) {
+            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 }
