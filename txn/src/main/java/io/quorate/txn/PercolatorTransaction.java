@@ -272,6 +272,11 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public void forbidAsyncCommit() {
+        end.forbidAsyncCommit();
+    }
+
+    @Override
     public void dependOn(Timestamp commit) {
         Timestamp started = startedAt();
         if (started != null && commit.isAfter(started)) {

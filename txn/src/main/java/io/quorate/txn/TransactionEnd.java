@@ -51,6 +51,8 @@ final class TransactionEnd {
     /// The primary key of a forwarded statement's commit, and what its lock carries. Null in any other transaction.
     private @Nullable KeyValue receipt;
 
+    private boolean mayListKeys = true;
+
     TransactionEnd(TransactionParts parts, StatementStack statements) {
         this.statements = statements;
         services = parts.services();
@@ -73,6 +75,10 @@ final class TransactionEnd {
             locks.note(key, RowLock.NO_KEY_UPDATE, since);
         }
         receipt = new KeyValue(key, value);
+    }
+
+    void forbidAsyncCommit() {
+        mayListKeys = false;
     }
 
     Timestamp commit(Supplier<Timestamp> maxCommit) {
@@ -188,6 +194,7 @@ final class TransactionEnd {
                 regionDraws ? drawingKey(written.keys(), primary) : null,
                 held != null,
                 options.autocommit() || options.lockMode() == LockMode.OPTIMISTIC,
+                mayListKeys,
                 batchLimit(written),
                 limit,
                 locks.timeoutMillis(),

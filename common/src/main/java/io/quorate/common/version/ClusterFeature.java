@@ -40,6 +40,7 @@ public enum ClusterFeature {
     TIMED_ANNOUNCEMENTS(6, "an announcement of a schema version that carries timestamps"),
     CTYPE_RULES(6, "the C library's character classes with the order of code points"),
     NUMBERED_MOVES(7, "a deletion that says which of several rows has moved from its key"),
+    STORAGE_CLAIMS(7, "a placement rule for storage that no table has yet"),
     ;
 
     private final int since;

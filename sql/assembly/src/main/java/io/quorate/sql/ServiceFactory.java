@@ -14,6 +14,8 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
+import io.quorate.sql.ddl.placement.StoragePlacement;
+import io.quorate.sql.ddl.region.PlacementCache;
 import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.ClusterUsage;
@@ -110,8 +112,11 @@ record ServiceFactory(
         SystemCatalog system =
                 systemCatalog(monitor, events, jobs, new SlotPositions(slots, changeLog));
         CatalogStore store = new CatalogStore(system.views());
+        StoragePlacement placement =
+                new StoragePlacement(env, regions, meta, new PlacementCache()::rulesOf);
         SchemaManager schemas =
-                new SchemaManager(env, transactions, oracle, meta, store, backgroundLocks);
+                new SchemaManager(
+                        env, transactions, oracle, meta, store, placement, backgroundLocks);
 
         TemporaryFiles files = new TemporaryFiles(env.disk(), env.metrics());
         MemoryQueue queue = new MemoryQueue(env, memory.claimBytesMax(), memory.heap().total());

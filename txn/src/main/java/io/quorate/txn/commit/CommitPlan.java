@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param drawingKey a mutated key whose region draws a timestamp that a computed commit must also follow; null if none does
 /// @param locked whether it holds pessimistic locks
 /// @param optimistic whether it has run without row locks, which makes it the victim of any deadlock
+/// @param mayListKeys whether the primary's lock may list the other keys, as an async commit needs
 /// @param batchLimit of its prewrites, and of the commits of its secondary keys
 /// @param limit the end of the schema lease
 /// @param lockTimeoutMillis how long to wait for others' locks; 0 without end
@@ -44,6 +45,7 @@ public record CommitPlan(
         @Nullable ByteSlice drawingKey,
         boolean locked,
         boolean optimistic,
+        boolean mayListKeys,
         BatchLimit batchLimit,
         CommitLimit limit,
         long lockTimeoutMillis,
@@ -74,7 +76,7 @@ public record CommitPlan(
         if (!reads.isEmpty()) {
             return CommitProtocol.VALIDATED;
         }
-        if (keys.size() > ASYNC_KEYS_MAX) {
+        if (!mayListKeys || keys.size() > ASYNC_KEYS_MAX) {
             return CommitProtocol.TWO_PHASE;
         }
         long keyBytes = 0;

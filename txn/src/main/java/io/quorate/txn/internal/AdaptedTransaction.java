@@ -408,6 +408,10 @@ public class AdaptedTransaction
         return transaction.startedAt();
     }
 
+    /// The program's own transaction chooses its protocol.
+    @Override
+    public void forbidAsyncCommit() {}
+
     @Override
     public void dependOn(Timestamp commit) {
         transaction.dependOn(commit);

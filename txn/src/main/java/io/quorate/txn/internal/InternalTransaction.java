@@ -76,6 +76,9 @@ public interface InternalTransaction {
 
     void dependOn(Timestamp commit);
 
+    /// Keeps the commit from listing the written keys in the region of the primary key.
+    void forbidAsyncCommit();
+
     /// Whether the running statement's snapshot, a lock or a write may rest on a commit after the start. Draws no timestamp.
     boolean hasReadPastStart();
 

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.CatalogVersions;
+import io.quorate.sql.ddl.placement.NewStorage;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.row.Keys;
@@ -82,7 +83,8 @@ final class Restores {
 
     /// See [BackupService#beginRestore].
     List<KeyRange> begin(BackupService.Point point, long nextId, VersionPage catalog) {
-        List<KeyRange> ranges = rangesOf(catalog);
+        Catalog restored = read(catalog);
+        List<KeyRange> ranges = rangesOf(restored);
         // A restore that is refused must not move the oracle.
         own.dryRun(transaction -> close(transaction, point));
         moveClockPast(point.at());
@@ -98,6 +100,8 @@ final class Restores {
                 throw notEmpty();
             }
         }
+        NewStorage storage = new NewStorage(schemas.catalog()).addAll(restored);
+        schemas.inBackground(publisher -> publisher.place(storage.rules()));
         log.info("restore begins at={} indexes={}", point.at(), ranges.size());
         Events.info(env, "restore", "a restore of the cluster began");
         return ranges;
@@ -139,21 +143,25 @@ final class Restores {
     }
 
     /// Also shows, before anything is written, that this release can read the catalog.
-    private List<KeyRange> rangesOf(VersionPage catalog) {
+    private Catalog read(VersionPage catalog) {
         CatalogImage.requireReadable(rowsOf(catalog), env.clusterVersion());
         return own.dryRun(transaction -> {
             CatalogImage.replace(store, transaction, rowsOf(catalog));
             Catalog restored = store.load(transaction);
             CatalogVersions.check(restored, env.clusterVersion());
-            return Stream.concat(
-                            Keys.ofLargeObjects(restored).stream(),
-                            restored.tables().stream()
-                                    .flatMap(table -> Keys.prefixesOf(table).stream()))
-                    .distinct()
-                    .sorted()
-                    .map(KeyRange::prefix)
-                    .toList();
+            return restored;
         });
+    }
+
+    private static List<KeyRange> rangesOf(Catalog restored) {
+        return Stream.concat(
+                        Keys.ofLargeObjects(restored).stream(),
+                        restored.tables().stream()
+                                .flatMap(table -> Keys.prefixesOf(table).stream()))
+                .distinct()
+                .sorted()
+                .map(KeyRange::prefix)
+                .toList();
     }
 
     static Map<ByteSlice, ByteSlice> rowsOf(VersionPage catalog) {

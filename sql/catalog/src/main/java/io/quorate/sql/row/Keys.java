@@ -26,15 +26,25 @@ public final class Keys {
 
     /// All keys of a table, whatever the index: a range for what was built together, each.
     public static List<KeyRange> ofTable(TableDescriptor table) {
+        List<KeyRange> ranges = new ArrayList<>();
+        for (long storage : storagesOf(table)) {
+            ranges.add(ofStorage(storage));
+        }
+        return ranges;
+    }
+
+    /// Returns the storage numbers of a table and its indexes, as a new sorted set.
+    public static Set<Long> storagesOf(TableDescriptor table) {
         Set<Long> storages = new TreeSet<>();
         for (IndexDescriptor index : table.indexes()) {
             storages.add(storageOf(table, index));
         }
-        List<KeyRange> ranges = new ArrayList<>();
-        for (long storage : storages) {
-            ranges.add(KeyRange.prefix(storagePrefix(storage).toSlice()));
-        }
-        return ranges;
+        return storages;
+    }
+
+    /// Returns all keys under a storage number.
+    public static KeyRange ofStorage(long storage) {
+        return KeyRange.prefix(storagePrefix(storage).toSlice());
     }
 
     /// The keys of each index of a table, ascending. Unlike [#ofTable], they touch no region that ends where an index begins.

@@ -696,6 +696,7 @@ public final class DdlExecutor {
                         changes.known(),
                         statement.cascade(),
                         statement.restartIdentity());
+        changes.loads().placeChanges();
         targets.values().forEach(target -> session.fireTruncate(target, false));
     }
 

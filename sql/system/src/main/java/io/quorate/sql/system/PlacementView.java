@@ -16,8 +16,8 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.ddl.region.CatalogPlacement;
-import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.SqlType;
@@ -115,7 +115,7 @@ public final class PlacementView {
             database,
             table == null ? null : table.schema(),
             table == null ? null : table.name(),
-            (long) TableReplicas.countOf(rule),
+            (long) InheritedRules.replicasOf(rule),
             rule.isConfined() ? String.join(",", rule.replicaZones()) : null,
             rule.leaderZone(),
             (long) own.size(),

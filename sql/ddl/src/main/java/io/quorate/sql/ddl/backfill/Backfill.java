@@ -162,6 +162,7 @@ public final class Backfill {
     /// @param plan as [BuildOwner#plan]
     void runExclusive(
             InternalTransaction reader, RowMapping mapping, Supplier<@Nullable BuildPlan> plan) {
+        changes.loads().place(mapping.target().table());
         TableDescriptor source = mapping.source().table();
         BuildOwner owner =
                 new BuildOwner.Exclusive() {

@@ -39,6 +39,7 @@ final class TemplateCopy {
         SchemaTransaction changes = session.changes();
         SchemaObjects copies = objects.renumbered(numbers);
         changes.changeIn(database.oid(), _ -> copies);
+        changes.loads().placeChanges();
         InternalTransaction transaction = changes.transaction();
         for (SequenceDescriptor sequence : objects.sequences().values()) {
             sequences.copyPosition(

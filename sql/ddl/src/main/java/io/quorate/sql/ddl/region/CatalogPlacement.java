@@ -12,6 +12,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.placement.InheritedRules;
+import io.quorate.sql.ddl.placement.StorageClaim;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.SqlType;
@@ -45,7 +47,11 @@ public final class CatalogPlacement {
     private final PlacementRules rules;
 
     /// The keys of a table, of its separately built index, or of a database's large objects.
-    private record Storage(KeyRange keys, PlacementRule rule) {}
+    private record Storage(KeyRange keys, PlacementRule rule) {
+        KeySpan span() {
+            return new KeySpan(keys.start(), keys.end());
+        }
+    }
 
     public CatalogPlacement(Catalog catalog) {
         cluster = InheritedRules.consistent(InheritedRules.ofCluster(catalog));
@@ -58,6 +64,8 @@ public final class CatalogPlacement {
             used.add(database.rule());
             schema.tables().forEach(table -> used.add(database.ruleOf(table)));
         }
+        List<StorageClaim> claims = StorageClaim.allIn(catalog);
+        claims.forEach(claim -> used.add(claim.rule()));
         for (ColocationGroup group : groups) {
             group.keys().members().forEach(member -> groupsByMember.put(member.start(), group));
         }
@@ -67,7 +75,8 @@ public final class CatalogPlacement {
         boolean confines = hasZoneBorders && used.stream().anyMatch(PlacementRule::isConfined);
         PlacementRules plain =
                 rulesOf(
-                        used.size() == 1 ? List.of() : storagesOf(databases, confines),
+                        used.size() == 1 ? List.of() : storagesOf(databases, claims, confines),
+                        sparesOf(claims),
                         used.stream().mapToInt(PlacementRule::replicas).max().orElseThrow(),
                         confines);
         rules = InheritedRules.hasZoneLevels(catalog) ? plain.withLevels() : plain;
@@ -87,7 +96,8 @@ public final class CatalogPlacement {
     }
 
     /// Lists the storages in key order. Large objects are left out where only their preferred zone could differ from their neighbours'.
-    private List<Storage> storagesOf(List<DatabasePlacement> databases, boolean confines) {
+    private List<Storage> storagesOf(
+            List<DatabasePlacement> databases, List<StorageClaim> claims, boolean confines) {
         List<Storage> storages = new ArrayList<>();
         for (DatabasePlacement database : databases) {
             Schema schema = database.schema();
@@ -103,13 +113,43 @@ public final class CatalogPlacement {
             }
         }
         storages.sort(Comparator.comparing(storage -> storage.keys().start()));
+        List<Storage> claimed = new ArrayList<>();
+        for (StorageClaim claim : claims) {
+            Storage storage = new Storage(Keys.ofStorage(claim.storage()), claim.rule());
+            if (claim.kind() == StorageClaim.Kind.EXACT
+                    && PlacementRules.overlapping(storages, Storage::span, storage.span())
+                            .isEmpty()) {
+                claimed.add(storage);
+            }
+        }
+        storages.addAll(claimed);
+        storages.sort(Comparator.comparing(storage -> storage.keys().start()));
         return storages;
+    }
+
+    /// Lists the disjoint ranges of the spare claims, in key order.
+    private static List<Storage> sparesOf(List<StorageClaim> claims) {
+        List<Storage> spares = new ArrayList<>();
+        long next = Long.MAX_VALUE;
+        for (StorageClaim claim : claims.reversed()) {
+            if (claim.kind() == StorageClaim.Kind.SPARE) {
+                KeyRange keys =
+                        new KeyRange(
+                                Keys.ofStorage(claim.storage()).start(),
+                                Keys.ofStorage(Math.min(next, claim.spareEnd()) - 1).end());
+                spares.add(new Storage(keys, claim.rule()));
+                next = claim.storage();
+            }
+        }
+        return spares.reversed();
     }
 
     /// The catalog gets as many replicas as any table, because no table can be used without it.
     ///
+    /// @param spares give their rules to the keys between the storages
     /// @param confines whether the keys of no table may hold the dropped rows of a confined one
-    private PlacementRules rulesOf(List<Storage> storages, int replicasMax, boolean confines) {
+    private PlacementRules rulesOf(
+            List<Storage> storages, List<Storage> spares, int replicasMax, boolean confines) {
         Map<ByteSlice, PlacementRule> borders = new TreeMap<>();
         List<KeySpan> vacant = new ArrayList<>();
         borders.put(ByteSlice.EMPTY, cluster.withReplicas(replicasMax));
@@ -119,8 +159,9 @@ public final class CatalogPlacement {
         for (Storage storage : Stream.concat(storages.stream(), Stream.of(beyondRows)).toList()) {
             ByteSlice start = storage.keys().start();
             if (end != null && end.compareTo(start) < 0) {
-                borders.put(end, ruleBetween(previous, storage.rule()));
-                vacant.add(new KeySpan(/* start= */ end, /* end= */ start));
+                KeySpan gap = new KeySpan(/* start= */ end, /* end= */ start);
+                addGap(gap, ruleBetween(previous, storage.rule()), spares, borders);
+                vacant.add(gap);
             }
             borders.put(start, storage.rule());
             previous = storage.rule();
@@ -132,6 +173,22 @@ public final class CatalogPlacement {
                 cluster,
                 borders,
                 confines ? vacant : List.of());
+    }
+
+    private static void addGap(
+            KeySpan gap,
+            PlacementRule rule,
+            List<Storage> spares,
+            Map<ByteSlice, PlacementRule> borders) {
+        borders.put(gap.start(), rule);
+        for (Storage spare : PlacementRules.overlapping(spares, Storage::span, gap)) {
+            KeyRange covered = spare.keys().intersect(new KeyRange(gap.start(), gap.end()));
+            borders.put(covered.start(), spare.rule());
+            ByteSlice end = covered.end();
+            if (end != null && gap.endsAfter(end)) {
+                borders.put(end, rule);
+            }
+        }
     }
 
     /// Returns the rule of the keys between two storages. They take the zones of one of them, so that neighbours can share a region.

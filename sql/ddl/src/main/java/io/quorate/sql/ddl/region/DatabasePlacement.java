@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.ddl.region.ColocationGroup.Member;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.type.SqlType;

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.tso.api.ClusterMeta;
@@ -150,7 +151,7 @@ public final class PlacementOptions {
         ClusterNodes membership = meta.membership();
         int nodes =
                 membership == null ? 0 : TableReplicas.admittedBy(rule, membership.map()).size();
-        int replicas = TableReplicas.countOf(rule);
+        int replicas = InheritedRules.replicasOf(rule);
         if (nodes < replicas) {
             warnings.accept(
                     "%d replicas need %d nodes in \"%s\", which has %d; the other replicas are kept elsewhere"

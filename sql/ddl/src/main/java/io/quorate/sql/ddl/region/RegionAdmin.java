@@ -23,6 +23,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.AccessMethod;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.ddl.region.ColocationGroup.Member;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;

@@ -6,11 +6,11 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
-import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
@@ -20,7 +20,7 @@ import java.util.List;
 /// follows the table through TRUNCATE, rewrites and new indexes.
 public final class TableReplicas {
     private static final String PARAMETER = TablePlacement.REPLICAS;
-    static final int DEFAULT = PlacementConfig.STANDARD.replicas();
+    private static final int DEFAULT = InheritedRules.DEFAULT_REPLICAS;
 
     private TableReplicas() {}
 
@@ -44,11 +44,6 @@ public final class TableReplicas {
         return others(options).size() < options.size() ? 0 : current;
     }
 
-    /// Returns the number of replicas that a rule stands for.
-    public static int countOf(PlacementRule rule) {
-        return Math.max(DEFAULT, rule.replicas());
-    }
-
     /// Begins to decommission a node. Throws 55000 if too few would remain for some rule, in the cluster or in the rule's zones.
     public static void decommission(NodeId node, PlacementRules rules, ClusterNodes membership) {
         ClusterMap map = membership.currentMap();
@@ -64,16 +59,16 @@ public final class TableReplicas {
             // A rule that cannot be met as it is does not stand in the way.
             if (rule.isConfined()
                     && admitted.contains(node)
-                    && admitted.size() >= countOf(rule)
-                    && remaining < countOf(rule)) {
+                    && admitted.size() >= InheritedRules.replicasOf(rule)
+                    && remaining < InheritedRules.replicasOf(rule)) {
                 throw new QuorateException(
                                 ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
                                 "cannot decommission node %d: %d replicas in \"%s\" need %d live nodes there, and %d would remain"
                                         .formatted(
                                                 node.value(),
-                                                countOf(rule),
+                                                InheritedRules.replicasOf(rule),
                                                 String.join(",", rule.replicaZones()),
-                                                countOf(rule),
+                                                InheritedRules.replicasOf(rule),
                                                 remaining))
                         .withHint(
                                 "Add or start a node in these zones first, or change replica_zones.");

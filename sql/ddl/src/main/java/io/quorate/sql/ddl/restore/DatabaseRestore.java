@@ -44,7 +44,7 @@ public final class DatabaseRestore {
         roles = new RestoredRoles(source, session);
     }
 
-    /// @param largeObjects returns the oid for the database, once its large objects are stored under that
+    /// @param largeObjects returns the oid for the database, under which its large objects are stored once `rows` has finished
     /// @param keepsIds whether the database and its objects get their old oids again, which nothing live may have
     public void run(
             String name, LongSupplier largeObjects, boolean keepsIds, ObjectRestore.Rows rows) {
@@ -66,8 +66,6 @@ public final class DatabaseRestore {
             copies = copies.with(rows.place(table, copy));
         }
         long databaseOid = largeObjects.getAsLong();
-        rows.finish();
-        roles.translateLargeObjects(databaseOid);
         for (SequenceDescriptor sequence : objects.sequences().values()) {
             SequenceDescriptor copy = sequence.renumbered(numbers);
             if (keepsIds) {
@@ -86,6 +84,8 @@ public final class DatabaseRestore {
         changes.put(database);
         SchemaObjects placed = copies;
         changes.changeIn(database.oid(), _ -> placed);
+        rows.finish();
+        roles.translateLargeObjects(databaseOid);
         changes.put(
                 roles.warnIfAccessChanged(Stream.concat(Stream.of(old), past.all().stream()))
                         ? new RightsDescriptor(database.oid(), session.principal().oid(), List.of())

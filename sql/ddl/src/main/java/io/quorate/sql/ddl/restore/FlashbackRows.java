@@ -5,21 +5,26 @@ import io.quorate.sql.ddl.backfill.KeyCopies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.load.KeySink;
+import io.quorate.sql.exec.spill.Workspace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Gives restored tables the rows of a past snapshot: their old storage if it is intact, or else a copy.
 final class FlashbackRows implements ObjectRestore.Rows {
     private final History.Snapshot past;
     private final SchemaTransaction changes;
-    private final KeySink sink;
+    private final Workspace workspace;
     private final Predicate<TableDescriptor> adopt;
+    private final List<Consumer<KeySink>> copies = new ArrayList<>();
 
     /// @param adopt claims the old storage of a restored table, or returns false
     FlashbackRows(History.Snapshot past, DdlSession session, Predicate<TableDescriptor> adopt) {
         this.past = past;
         this.adopt = adopt;
         changes = session.changes();
-        sink = changes.loads().newSink(session.workspace());
+        workspace = session.workspace();
     }
 
     static FlashbackRows copied(History.Snapshot past, DdlSession session) {
@@ -32,19 +37,22 @@ final class FlashbackRows implements ObjectRestore.Rows {
             return restored;
         }
         TableDescriptor moved = RestoreSource.movedTo(restored, changes.newId());
-        KeyCopies.copy(past.reader(), old, moved, sink);
+        copies.add(sink -> KeyCopies.copy(past.reader(), old, moved, sink));
         return moved;
     }
 
-    /// Copies the large objects of a database under a new oid, and returns that.
+    /// Returns a new oid for a database, under which [#finish] copies its large objects.
     long copyLargeObjects(long database) {
         long copy = changes.newId();
-        KeyCopies.copyLargeObjects(past.reader(), database, copy, sink);
+        copies.add(sink -> KeyCopies.copyLargeObjects(past.reader(), database, copy, sink));
         return copy;
     }
 
     @Override
     public void finish() {
+        changes.loads().placeChanges();
+        KeySink sink = changes.loads().newSink(workspace);
+        copies.forEach(copy -> copy.accept(sink));
         sink.finish();
     }
 }

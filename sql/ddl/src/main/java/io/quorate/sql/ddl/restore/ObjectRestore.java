@@ -68,7 +68,7 @@ public final class ObjectRestore {
         /// Returns `restored` with the storage that has the rows of `old`.
         TableDescriptor place(TableDescriptor old, TableDescriptor restored);
 
-        /// Follows the last table.
+        /// Writes the rows, once the catalog has the tables and so tells their placement rules.
         default void finish() {}
     }
 
@@ -139,9 +139,9 @@ public final class ObjectRestore {
             TableDescriptor table = Check.present(tables.get(old.oid()), "each has a name");
             tables.put(old.oid(), rows.place(old, foreignKeys.connect(old, table)));
         }
+        tables.values().forEach(changes::put);
         rows.finish();
         foreignKeys.blockTargets();
-        tables.values().forEach(changes::put);
         own.sequences().values().forEach(sequence -> putOwned(sequence, tables, numbers));
         if (keepsIds) {
             tables.values().forEach(this::reclaimSequences);

@@ -8,6 +8,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.DestroyedStorage;
+import io.quorate.sql.ddl.placement.StorageClaim;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Graveyard;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,7 +57,7 @@ public final class DeadStorages implements Graveyard {
         InternalTransaction transaction = schemas.begin(true);
         try {
             Timestamp now = transaction.statement().readTimestamp();
-            Set<ByteSlice> unknown = prefixes(transaction);
+            NavigableSet<ByteSlice> unknown = prefixes(transaction);
             permanent.retainAll(unknown);
             Catalog catalog = schemas.store().load(transaction);
             dropSuspectsNamedSinceLastLook(catalog, now);
@@ -63,6 +65,11 @@ public final class DeadStorages implements Graveyard {
             catalog.tables().forEach(table -> named.addAll(prefixesOf(table)));
             permanent.addAll(named);
             named.forEach(unknown::remove);
+            List<StorageClaim> expired =
+                    schemas.placement().expired(catalog, unknown, safePoint, now);
+            if (!expired.isEmpty()) {
+                schemas.inBackground(publisher -> publisher.release(expired));
+            }
             List<ByteSlice> sessions =
                     permanent.containsAll(unknown) ? List.of() : temporary.everywhere();
             if (sessions != null) {
@@ -134,8 +141,8 @@ public final class DeadStorages implements Graveyard {
     }
 
     /// The prefixes under which there are rows: a look at the first key behind each.
-    private static Set<ByteSlice> prefixes(InternalTransaction transaction) {
-        Set<ByteSlice> found = new TreeSet<>();
+    private static NavigableSet<ByteSlice> prefixes(InternalTransaction transaction) {
+        NavigableSet<ByteSlice> found = new TreeSet<>();
         ByteSlice from = ROWS.start();
         while (from != null) {
             try (Transaction.RowCursor rows =

@@ -1,10 +1,15 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.raftstore.internal.PlacementRule;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.placement.NewStorage;
+import io.quorate.sql.ddl.placement.StorageClaim;
+import io.quorate.sql.ddl.placement.StoragePlacement;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.load.PageWriter;
 import io.quorate.sql.exec.load.TableLoad;
@@ -12,20 +17,37 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.VectorKeys;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 
 /// The bulk loads of a [SchemaTransaction]. Their pages commit by themselves, under key prefixes that become known only with the change.
 public final class SchemaLoads {
     private final SchemaManager manager;
+    private final SchemaPublisher publisher;
     private final SchemaTransaction changes;
+    private final CatalogOverlay overlay;
     private final Set<Long> created = new TreeSet<>();
 
     /// Numbers under which this transaction put what was a table before.
     private final Set<Long> emptied = new TreeSet<>();
 
-    SchemaLoads(SchemaManager manager, SchemaTransaction changes) {
+    /// The rules by which this transaction has placed new storages.
+    private final Map<Long, PlacementRule> placed = new HashMap<>();
+
+    private Catalog beforeStatement;
+
+    SchemaLoads(
+            SchemaManager manager,
+            SchemaPublisher publisher,
+            SchemaTransaction changes,
+            CatalogOverlay overlay) {
+        this.publisher = publisher;
+        this.overlay = overlay;
+        beforeStatement = overlay.working();
         this.manager = manager;
         this.changes = changes;
     }
@@ -74,6 +96,57 @@ public final class SchemaLoads {
                 && !Uses.callRoutine(table, schema);
     }
 
+    /// [Places][StoragePlacement] the new storage of a table that is about to be written, and that
+    /// the transaction's catalog need not have yet.
+    public void place(TableDescriptor table) {
+        place(new NewStorage(overlay.base()).add(table, changes.known()));
+    }
+
+    void beginStatement() {
+        beforeStatement = overlay.working();
+    }
+
+    /// Places the new storage that the running statement has put into the catalog. Each DDL
+    /// statement ends with this, so only one that goes on to write there has to call it.
+    public void placeChanges() {
+        place(new NewStorage(overlay.base()).addChanges(beforeStatement, overlay.working()));
+    }
+
+    private void place(NewStorage storage) {
+        SortedMap<Long, PlacementRule> rules = storage.rules();
+        rules.entrySet()
+                .removeIf(each ->
+                        !manager.placement().needsClaim(each.getValue())
+                                || each.getValue().equals(placed.get(each.getKey())));
+        if (!rules.isEmpty()) {
+            // A claim lasts as long as the transactions that started before it.
+            var _ = changes.transaction().start();
+            // The primary key may be one of the catalog, whose region is outside the zones.
+            changes.transaction().forbidAsyncCommit();
+            placed.keySet().removeAll(rules.keySet());
+            publisher.place(rules);
+            placed.putAll(rules);
+        }
+    }
+
+    /// Removes the claims of the storages that the commit gives to tables and databases.
+    void releaseClaims() {
+        List<StorageClaim> claims = StorageClaim.allIn(overlay.base());
+        if (claims.isEmpty()) {
+            return;
+        }
+        Set<Long> named =
+                new NewStorage(overlay.base())
+                        .addChanges(overlay.base(), overlay.working())
+                        .rules()
+                        .keySet();
+        for (StorageClaim claim : claims) {
+            if (claim.kind() == StorageClaim.Kind.EXACT && named.contains(claim.storage())) {
+                overlay.putSetting(claim.key(), null);
+            }
+        }
+    }
+
     /// Begins a load under key prefixes that no committed schema knows.
     ///
     /// @param indexes the secondary ones to fill
@@ -82,6 +155,7 @@ public final class SchemaLoads {
             List<IndexDescriptor> indexes,
             Workspace workspace,
             TableLoad.Duplicates duplicates) {
+        place(rows.table());
         return new TableLoad(
                 rows, indexes, newSink(workspace), workspace, duplicates, manager::newTimestamp);
     }

@@ -16,6 +16,7 @@ import io.quorate.sql.ddl.lease.Announcements;
 import io.quorate.sql.ddl.lease.Announcements.Announcement;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.placement.StoragePlacement;
 import io.quorate.sql.ddl.schema.CatalogOverlay.NewVersion;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.sequence.CounterStore;
@@ -53,6 +54,7 @@ public final class SchemaManager {
     private final TimestampOracle oracle;
     private final ClusterMeta meta;
     private final CatalogStore store;
+    private final StoragePlacement placement;
     private final SchemaLeases leases;
     private final Announcements announcements;
     private final Supplier<SessionLocks> backgroundLocks;
@@ -78,7 +80,9 @@ public final class SchemaManager {
             TimestampOracle oracle,
             ClusterMeta meta,
             CatalogStore store,
+            StoragePlacement placement,
             Supplier<SessionLocks> backgroundLocks) {
+        this.placement = placement;
         this.backgroundLocks = backgroundLocks;
         this.env = env;
         renewal = new Periodic(env, "schema-lease", Option.STARTS_AT_ONCE);
@@ -175,6 +179,10 @@ public final class SchemaManager {
 
     long newIds(int count) {
         return meta.allocateIds(count);
+    }
+
+    StoragePlacement placement() {
+        return placement;
     }
 
     public CatalogStore store() {

@@ -4,8 +4,11 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.placement.StorageClaim;
+import io.quorate.sql.ddl.placement.StoragePlacement;
 import io.quorate.sql.ddl.schema.CatalogOverlay.NewVersion;
 import io.quorate.sql.ddl.schema.SchemaManager.Newest;
 import io.quorate.sql.lock.SessionLocks;
@@ -15,8 +18,11 @@ import io.quorate.sql.lock.model.SchemaHint;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -61,6 +67,34 @@ public final class SchemaPublisher {
         Catalog result = commit(base, change);
         awaitEveryoneAt(result.version());
         return result;
+    }
+
+    /// Claims new storages, and returns once they are [placed][StoragePlacement] in the zones of
+    /// their rules. Does nothing for those whose rules allow all zones.
+    public void place(SortedMap<Long, PlacementRule> storages) {
+        StoragePlacement placement = manager.placement();
+        SortedMap<Long, PlacementRule> confined = new TreeMap<>(storages);
+        confined.values().removeIf(rule -> !placement.needsClaim(rule));
+        if (!confined.isEmpty()) {
+            Timestamp now = manager.newTimestamp();
+            publish(change ->
+                    StoragePlacement.claim(confined, change.base(), now)
+                            .forEach(claim -> change.putSetting(claim.key(), claim.value())));
+            placement.await(confined, manager::catalog);
+        }
+    }
+
+    /// Removes claims, except those that have been renewed since they were read.
+    void release(List<StorageClaim> claims) {
+        commit(
+                manager::readNewest,
+                change -> {
+                    for (StorageClaim claim : claims) {
+                        if (claim.value().equals(change.base().settings().get(claim.key()))) {
+                            change.putSetting(claim.key(), null);
+                        }
+                    }
+                });
     }
 
     /// Forbids writes to tables on all nodes. The caller holds locks that keep their writers out.

@@ -86,7 +86,7 @@ public final class SchemaTransaction {
         locks =
                 new SchemaLocks(
                         manager, publisher, transaction, keepsSnapshot, temporary, overlay, writes);
-        loads = new SchemaLoads(manager, this);
+        loads = new SchemaLoads(manager, publisher, this, overlay);
         commit = new SchemaCommit(manager, publisher, this, overlay, writes, memory);
     }
 
@@ -177,6 +177,7 @@ public final class SchemaTransaction {
         }
         Catalog before = catalog();
         locks.requireValid();
+        loads.beginStatement();
         Mark mark = mark();
         boolean isDone = false;
         isInStatement = true;
@@ -186,6 +187,7 @@ public final class SchemaTransaction {
             new NotNullNames(this).update(original);
             requireRoom(before);
             memory.resize(overlay.bytes());
+            loads.placeChanges();
             locks.lockFootprint(before, unchanged);
             isDone = true;
             return answer;

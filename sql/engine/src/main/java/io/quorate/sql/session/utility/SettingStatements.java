@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.ddl.placement.StorageClaim;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.internal.ClusterDefaults;
@@ -137,6 +138,7 @@ final class SettingStatements {
         if (change instanceof SessionStatement.Reset && name.equals("all")) {
             catalog.settings().keySet().forEach(each -> changed.put(each, null));
             changed.keySet().removeIf(ClusterDefaults.ALL_ROLES::has);
+            changed.keySet().removeIf(StorageClaim::isKey);
         } else {
             String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
             if (value != null && TablePlacement.RULE.contains(name)) {

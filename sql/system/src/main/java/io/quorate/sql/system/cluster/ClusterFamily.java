@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
+import io.quorate.sql.ddl.placement.StorageClaim;
 import io.quorate.sql.internal.ClusterDefaults;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.parse.source.PasswordText;
@@ -131,7 +132,8 @@ public final class ClusterFamily {
         int number = 0;
         for (Map.Entry<String, String> each : context.schema().catalog().settings().entrySet()) {
             String key = each.getKey();
-            if (ClusterDefaults.SYSTEM.has(key) || (readsAll && !ClusterDefaults.isKey(key))) {
+            boolean isOfCluster = !ClusterDefaults.isKey(key) && !StorageClaim.isKey(key);
+            if (ClusterDefaults.SYSTEM.has(key) || (readsAll && isOfCluster)) {
                 rows.row()
                         .set("seqno", ++number)
                         .set("name", ClusterDefaults.nameOf(key))

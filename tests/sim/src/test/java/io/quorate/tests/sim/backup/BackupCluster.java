@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -77,6 +78,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     private final Cluster cluster;
     private final SimRandom random;
     private final GarbageConfig garbage;
+    private final BiConsumer<Cluster.Node, QuorateSql> started;
     private final Map<NodeId, Life> lives = new TreeMap<>();
 
     /// Runs before each call of a backup or restore.
@@ -105,7 +107,17 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     }
 
     BackupCluster(long seed, int day, VersionRange release, Cluster.Layout layout) {
-        this(seed, day, release, layout, GARBAGE, _ -> {});
+        this(seed, day, release, layout, GARBAGE, _ -> {}, (_, _) -> {});
+    }
+
+    /// @param configure runs before the nodes start
+    /// @param started runs whenever a node has started its engine
+    BackupCluster(
+            long seed,
+            Cluster.Layout layout,
+            Consumer<Cluster> configure,
+            BiConsumer<Cluster.Node, QuorateSql> started) {
+        this(seed, 0, VersionRange.SUPPORTED, layout, GARBAGE, configure, started);
     }
 
     /// A cluster whose Raft ticks and background rounds are rare, which makes hours cheap.
@@ -120,7 +132,8 @@ public final class BackupCluster implements Gateways, AutoCloseable {
                         1,
                         new SplitConfig(SPLITS.regionBytesMax(), 0, roundNanos, 0)),
                 new GarbageConfig(GARBAGE.keptMillis(), roundNanos),
-                cluster -> cluster.tickEvery(1_000));
+                cluster -> cluster.tickEvery(1_000),
+                (_, _) -> {});
     }
 
     private BackupCluster(
@@ -129,7 +142,9 @@ public final class BackupCluster implements Gateways, AutoCloseable {
             VersionRange release,
             Cluster.Layout layout,
             GarbageConfig garbage,
-            Consumer<Cluster> configure) {
+            Consumer<Cluster> configure,
+            BiConsumer<Cluster.Node, QuorateSql> started) {
+        this.started = started;
         this.garbage = garbage;
         world = new SimWorld(seed);
         random = world.random("backup");
@@ -159,11 +174,16 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         tasks.allow(
                 UnlockedStorage.NAME, () -> bucket.apply(Cluster.NODES.indexOf(node.env().node())));
         engine.start();
+        started.accept(node, engine);
         node.transactions()
                 .collectGarbage(node.tso().meta()::currentNodes, garbage, engine.graveyard());
         lives.put(
                 node.env().node(),
                 new Life(node, world.machine(node.env().node()).env(), engine, tasks));
+    }
+
+    Cluster nodes() {
+        return cluster;
     }
 
     /// Fills the empty cluster with [OldData], and restarts its nodes as that release.

@@ -99,9 +99,7 @@ final class SitesSimTest {
             awaitConfined("they merge", () -> regions("eu") <= before && regions("us") <= before);
         }
 
-        /// New storage is placed once it is committed.
         void replaceStorage() {
-            confined.clear();
             run(
                     gateway,
                     "TRUNCATE us",

@@ -1,5 +1,6 @@
-package io.quorate.sql.ddl.region;
+package io.quorate.sql.ddl.placement;
 
+import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.ZonePaths;
 import io.quorate.sql.catalog.Catalog;
@@ -12,19 +13,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Derives the [PlacementRule] of the cluster, a database or a table. Each part of it comes from the narrowest level that sets it.
-final class InheritedRules {
+public final class InheritedRules {
+    public static final int DEFAULT_REPLICAS = PlacementConfig.STANDARD.replicas();
+
     private InheritedRules() {}
 
-    static PlacementRule ofCluster(Catalog catalog) {
+    /// Returns the number of replicas that a rule stands for.
+    public static int replicasOf(PlacementRule rule) {
+        return Math.max(DEFAULT_REPLICAS, rule.replicas());
+    }
+
+    public static PlacementRule ofCluster(Catalog catalog) {
         return overridden(PlacementRule.DEFAULT, catalog.settings());
     }
 
-    static PlacementRule ofDatabase(Schema schema) {
+    public static PlacementRule ofDatabase(Schema schema) {
         return overridden(ofCluster(schema.catalog()), schema.database().settings());
     }
 
     /// @param database the rule of the table's database
-    static PlacementRule ofTable(TableDescriptor table, Schema schema, PlacementRule database) {
+    public static PlacementRule ofTable(
+            TableDescriptor table, Schema schema, PlacementRule database) {
         PlacementRule rule = database;
         for (TableDescriptor each : Hierarchy.lineage(table, schema).reversed()) {
             TablePlacement options = each.placement();
@@ -35,7 +44,7 @@ final class InheritedRules {
 
     /// Whether zones [have levels][PlacementRule#hasLevels]. By default they do once `replica_zones` is set anywhere, so that a
     /// cluster of an earlier release keeps its placement even if its zones' names have slashes.
-    static boolean hasZoneLevels(Catalog catalog) {
+    public static boolean hasZoneLevels(Catalog catalog) {
         return switch (catalog.settings().getOrDefault(TablePlacement.ZONE_LEVELS, "auto")) {
             case "on" -> true;
             case "off" -> false;
@@ -47,7 +56,7 @@ final class InheritedRules {
     }
 
     /// Drops a preferred zone that may hold no replica.
-    static PlacementRule consistent(PlacementRule rule) {
+    public static PlacementRule consistent(PlacementRule rule) {
         String leader = rule.leaderZone();
         return leader == null
                         || rule.admits(leader)
@@ -58,7 +67,7 @@ final class InheritedRules {
     }
 
     /// Reads a stored value of `replica_zones`.
-    static List<String> zonesIn(String value) {
+    public static List<String> zonesIn(String value) {
         return value.equals(TablePlacement.ALL_ZONES) ? List.of() : List.of(value.split(",", -1));
     }
 
@@ -76,7 +85,7 @@ final class InheritedRules {
         if (replicas == 0 && zones == null && leader == null) {
             return rule;
         }
-        int beyondDefault = replicas > TableReplicas.DEFAULT ? replicas : 0;
+        int beyondDefault = replicas > DEFAULT_REPLICAS ? replicas : 0;
         return new PlacementRule(
                 replicas == 0 ? rule.replicas() : beyondDefault,
                 zones == null || zones.isEmpty() ? rule.replicaZones() : zonesIn(zones),

@@ -1,0 +1,183 @@
+package io.quorate.tests.sim.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.internal.PartialRestore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// No store outside the `replica_zones` of a table ever holds its rows, however they reach new
+/// storage. The first three nodes, which have all regions at first, are outside the zones.
+final class NewStorageZonesTest {
+    private static final String EU = " WITH (replica_zones = eu) ";
+
+    /// The value is computed, so that no statement's text in the catalog has it.
+    private static final String ROWS =
+            " SELECT id, upper('%s') || id AS name FROM generate_series(1, 40) id"
+                    .formatted(ZoneWatch.MARKER_IN_SQL);
+
+    private static final String KEEP_HISTORY = "ALTER SYSTEM SET history_retention = 600";
+
+    @TempDir private Path directory = Path.of("");
+
+    @Test
+    void everyStatementWritesNewStorageInsideTheZones() {
+        try (ZoneWatch zones = new ZoneWatch(1)) {
+            zones.run(KEEP_HISTORY);
+            Stream.of(
+                            "CREATE TABLE a (id int PRIMARY KEY, name text)" + EU,
+                            "INSERT INTO a" + ROWS,
+                            "BEGIN; TRUNCATE a; INSERT INTO a" + ROWS + "; COMMIT",
+                            "ALTER TABLE a ALTER id TYPE bigint",
+                            "CREATE INDEX by_name ON a (name)",
+                            "REINDEX TABLE a",
+                            "CREATE INDEX CONCURRENTLY ON a ((name || id))",
+                            "REINDEX INDEX CONCURRENTLY by_name",
+                            "BEGIN ISOLATION LEVEL REPEATABLE READ; CREATE INDEX ON a (name, id); COMMIT",
+                            "CREATE TABLE b" + EU + "AS" + ROWS,
+                            "ALTER TABLE b ADD UNIQUE (name) DEFERRABLE, ADD PRIMARY KEY (id)",
+                            "CREATE MATERIALIZED VIEW m" + EU + "AS TABLE a",
+                            "REFRESH MATERIALIZED VIEW m",
+                            "CREATE TABLE p (id int, name text) PARTITION BY HASH (id)" + EU,
+                            "BEGIN; CREATE TABLE p0 PARTITION OF p FOR VALUES WITH (MODULUS 1, REMAINDER 0); INSERT INTO p TABLE a; COMMIT",
+                            "BEGIN; CREATE TABLE late (id int, name text); ALTER TABLE late SET (replica_zones = eu); INSERT INTO late TABLE a; COMMIT",
+                            "CREATE FUNCTION refill() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO late TABLE a;RETURN NULL;END'",
+                            "CREATE TRIGGER refill AFTER TRUNCATE ON late EXECUTE FUNCTION refill(); TRUNCATE late",
+                            "BEGIN; CREATE TABLE undone" + EU + "AS TABLE a; ROLLBACK",
+                            "TRUNCATE p; FLASHBACK TABLE p TO BEFORE TRUNCATE",
+                            "TRUNCATE b; FLASHBACK TABLE b TO BEFORE TRUNCATE RENAME TO c")
+                    .forEach(zones::runApart);
+
+            for (String table : List.of("a", "c", "m", "p", "late")) {
+                assertThat(zones.run("SELECT count(*) FROM " + table)).containsExactly("40");
+            }
+            zones.assertRowsAreInside();
+        }
+    }
+
+    @Test
+    void aLoadThatIsSplitAndScatteredStaysInside() {
+        try (ZoneWatch zones = new ZoneWatch(6)) {
+            zones.run("CREATE TABLE big (id int PRIMARY KEY, name text, filler text)" + EU);
+            zones.run(
+                    "INSERT INTO big SELECT row_number() OVER (), name, repeat('x', 4000) FROM generate_series(1, 20), ("
+                            + ROWS
+                            + ") AS marked");
+
+            zones.runApart("ALTER TABLE big ALTER id TYPE bigint");
+
+            assertThat(zones.run("SHOW REGIONS FROM TABLE big")).hasSizeGreaterThan(1);
+            zones.assertRowsAreInside();
+        }
+    }
+
+    @Test
+    void theRowsOfASmallDroppedTableStayInside() {
+        try (ZoneWatch zones = new ZoneWatch(7)) {
+            zones.run(KEEP_HISTORY);
+            zones.run("CREATE TABLE dropped (id int, name text)" + EU);
+            zones.run("INSERT INTO dropped" + ROWS);
+            zones.runApart("CREATE TABLE kept" + EU + "AS SELECT 1");
+
+            zones.run("DROP TABLE dropped");
+
+            zones.pass(Duration.ofSeconds(65));
+            zones.assertRowsAreInside();
+        }
+    }
+
+    @Test
+    void copiesOfADatabaseKeepItsRuleFromTheirFirstByte() {
+        try (ZoneWatch zones = new ZoneWatch(2)) {
+            zones.run(KEEP_HISTORY);
+            zones.run("CREATE DATABASE shop; ALTER DATABASE shop SET replica_zones = eu");
+            zones.run("shop", "CREATE TABLE a AS" + ROWS + "; CREATE INDEX ON a (name)");
+            zones.run("shop", "SELECT lo_from_bytea(0, name::bytea) FROM a LIMIT 1");
+
+            zones.runApart("CREATE DATABASE copy TEMPLATE shop");
+            String now = zones.run("SELECT txid_current()").getFirst();
+            zones.runApart("FLASHBACK DATABASE shop AS OF SYSTEM TIME " + now + " RENAME TO past");
+            BackupCluster cluster = zones.cluster();
+            cluster.client(() -> cluster.backup(directory, false, Duration.ZERO));
+            zones.moveAway();
+            cluster.client(() -> {
+                cluster.restorePart(
+                        directory,
+                        null,
+                        new PartialRestore.Selection("shop", null, "restored", null));
+                return true;
+            });
+
+            for (String database : List.of("copy", "past", "restored")) {
+                assertThat(zones.run(database, "SHOW replica_zones; SELECT count(*) FROM a"))
+                        .containsExactly("eu", "40");
+            }
+            zones.assertRowsAreInside();
+        }
+        try (ZoneWatch zones = new ZoneWatch(3)) {
+            zones.cluster().client(() -> zones.cluster().restore(directory, null));
+
+            assertThat(zones.run("shop", "SELECT count(*) FROM a")).containsExactly("40");
+            zones.assertRowsAreInside();
+        }
+    }
+
+    @Test
+    void onlyMissingNodesOfTheZonesStopAStatement() {
+        try (ZoneWatch zones = new ZoneWatch(4)) {
+            zones.kill(3);
+            zones.run("CREATE TABLE a" + EU + "AS" + ROWS);
+            zones.moveAway();
+            zones.kill(6);
+
+            assertFails(
+                    zones, "SET statement_timeout = '2s'; TRUNCATE a", ErrorCode.QUERY_CANCELED);
+            assertFails(zones, "TRUNCATE a", ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE);
+            assertThat(zones.run("SELECT count(*) FROM a")).containsExactly("40");
+            zones.assertRowsAreInside();
+
+            // Rules that the cluster's members can never meet do not stop a statement.
+            zones.run("CREATE TABLE nowhere WITH (replica_zones = mars) AS SELECT 1");
+            zones.run("CREATE TABLE few WITH (replica_zones = 'eu/a') AS SELECT 1");
+        }
+    }
+
+    @Test
+    void onlyTheFirstOfManyTablesWaitsAndNoClaimRemains() {
+        try (ZoneWatch zones = new ZoneWatch(5)) {
+            assertThat(zones.timeOf("CREATE TABLE free AS SELECT 1"))
+                    .isLessThan(Duration.ofMillis(500));
+            assertThat(zones.claims()).isEmpty();
+
+            assertThat(zones.timeOf("CREATE TABLE first" + EU + "AS" + ROWS))
+                    .isLessThan(Duration.ofMillis(6_500));
+            for (int i = 0; i < 10; i++) {
+                assertThat(zones.timeOf("CREATE TABLE next" + i + EU + "AS" + ROWS))
+                        .isLessThan(Duration.ofMillis(500));
+            }
+            zones.run("BEGIN; CREATE TABLE undone" + EU + "AS" + ROWS + "; ROLLBACK");
+            zones.run("DROP TABLE next9; ALTER SYSTEM RESET ALL");
+            assertThat(zones.claims()).hasSize(2);
+            assertThat(zones.run("SELECT count(*) FROM pg_file_settings")).containsExactly("0");
+
+            zones.pass(Duration.ofSeconds(65));
+            assertThat(zones.claims()).isEmpty();
+            zones.run("CREATE TABLE later AS SELECT 1");
+            zones.assertRowsAreInside();
+        }
+    }
+
+    private static void assertFails(ZoneWatch zones, String script, ErrorCode code) {
+        assertThatThrownBy(() -> zones.run(QuorateSql.DATABASE, script))
+                .isInstanceOfSatisfying(
+                        QuorateException.class, error -> assertThat(error.code()).isEqualTo(code));
+    }
+}
