@@ -75,7 +75,7 @@ class LayoutTest {
                     "Binder.generatedOf", Set.of("StoredCode", "RowFilters", "ServiceFactory"),
                     "SessionRoles.restricted", Set.of("StoredCode"),
                     "StatementPlanner.planForSystem", Set.of("SchemaChange", "StatementPlanner"),
-                    "DdlSession.firstRowAsCaller", Set.of("ConstraintChanges", "DomainChanges"));
+                    "DdlSession.firstRowAsCaller", Set.of("ConstraintChanges", "DomainValues"));
 
     private static JavaClasses classes;
 
