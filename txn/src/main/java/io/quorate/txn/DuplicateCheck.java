@@ -2,10 +2,15 @@ package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.DuplicateError;
+import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.commit.AbortReason;
 import io.quorate.txn.commit.CommitPlan;
@@ -63,6 +68,37 @@ record DuplicateCheck(
             }
         }
         return null;
+    }
+
+    /// Returns the error for a conflict on the lock of a value of a deferrable key, if another transaction has stored that value.
+    /// Returns null for any other conflict, and if a row has changed from which the value may come.
+    @Nullable QuorateException duplicateAt(
+            ByteSlice conflict,
+            DuplicateError error,
+            MutationBuffer buffer,
+            ReadValidation validation) {
+        Mutation own =
+                plan.mutations().stream()
+                        .filter(each ->
+                                each.kind() == LockKind.PUT && each.key().startsWith(conflict))
+                        .findAny()
+                        .orElse(null);
+        if (own == null) {
+            return null;
+        }
+        // A committed value has one entry, which this transaction may have deleted.
+        List<KeyValue> stored =
+                snapshots
+                        .unvalidatedReader(services.oracle().next())
+                        .scanFronts(List.of(KeyRange.prefix(conflict)), 1, 1, ValueBudget.ofLocks())
+                        .getFirst();
+        ByteSlice other = stored.isEmpty() ? null : stored.getFirst().key();
+        return other == null
+                        || buffer.has(other)
+                        || conflictBehind(other) != null
+                        || validation.contradicts(other)
+                ? null
+                : error.of(own.key(), own.value());
     }
 
     /// Leaves out the index entries of new rows, which a true duplicate shares with the row that it duplicates.

@@ -10,6 +10,7 @@ import io.quorate.common.trace.Step;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -299,6 +301,11 @@ final class PercolatorTransaction implements InternalTransaction {
     @Override
     public void countAsRead(KeyRange range) {
         validation.countAsRead(range);
+    }
+
+    @Override
+    public void reportDuplicatesBy(Function<ByteSlice, @Nullable DuplicateError> errors) {
+        end.reportDuplicatesBy(errors);
     }
 
     @Override

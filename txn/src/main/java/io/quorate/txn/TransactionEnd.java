@@ -13,6 +13,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.buffer.MutationBuffer;
@@ -25,6 +26,7 @@ import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.lock.TransactionAge;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,7 @@ final class TransactionEnd {
     private @Nullable KeyValue receipt;
 
     private boolean mayListKeys = true;
+    private Function<ByteSlice, @Nullable DuplicateError> duplicateErrors = _ -> null;
 
     TransactionEnd(TransactionParts parts, StatementStack statements) {
         this.statements = statements;
@@ -242,10 +245,23 @@ final class TransactionEnd {
         return Timestamp.max(latest, locks.latestForUpdate());
     }
 
+    /// See [io.quorate.txn.internal.InternalTransaction#reportDuplicatesBy].
+    void reportDuplicatesBy(Function<ByteSlice, @Nullable DuplicateError> errors) {
+        duplicateErrors = errors;
+    }
+
     private QuorateException errorOf(AbortReason reason, CommitPlan plan) {
         boolean rerun = options.autocommit();
         return switch (reason) {
-            case AbortReason.Conflict _ -> Conflicts.newerRow(rerun);
+            case AbortReason.Conflict(ByteSlice key) -> {
+                DuplicateError error = buffer.has(key) ? null : duplicateErrors.apply(key);
+                QuorateException duplicate =
+                        error == null
+                                ? null
+                                : new DuplicateCheck(services, snapshots, locks, plan)
+                                        .duplicateAt(key, error, buffer, validation);
+                yield duplicate == null ? Conflicts.newerRow(rerun) : duplicate;
+            }
             case AbortReason.ReadChanged _ -> Conflicts.readChanged(rerun);
             // The key was absent when it was locked.
             case AbortReason.Exists(ByteSlice key) when locks.holds(key, RowLock.NO_KEY_UPDATE) ->

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -451,6 +452,9 @@ public class AdaptedTransaction
     public void countAsRead(KeyRange range) {
         transaction.countAsRead(range);
     }
+
+    @Override
+    public void reportDuplicatesBy(Function<ByteSlice, @Nullable DuplicateError> errors) {}
 
     @Override
     public void excludeFromValidation(KeyRange range) {

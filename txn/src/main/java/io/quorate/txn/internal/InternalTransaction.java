@@ -3,8 +3,10 @@ package io.quorate.txn.internal;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +108,12 @@ public interface InternalTransaction {
     void countAsRead(KeyRange range);
 
     void excludeFromValidation(KeyRange range);
+
+    /// Lets an optimistic commit report a duplicate of a deferrable key instead of a conflict. A value of such a key is locked as the
+    /// prefix of its index entries.
+    ///
+    /// @param errors gives the error for a key of such an index, and null for any other key
+    void reportDuplicatesBy(Function<ByteSlice, @Nullable DuplicateError> errors);
 
     boolean hasWrites();
 

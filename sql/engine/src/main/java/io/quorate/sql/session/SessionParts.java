@@ -19,6 +19,7 @@ import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.exec.constraint.DuplicateKey;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.internal.replication.MigrationNames;
@@ -164,6 +165,10 @@ final class SessionParts implements AutoCloseable {
         transactions.completion().addListener(positions);
         session =
                 new SessionScope(login, settings, transactions, services.usage(), positions, names);
+        transactions
+                .starter()
+                .reportDuplicatesBy(
+                        key -> DuplicateKey.ofDeferrable(key, session.format(), session.schema()));
         try {
             if (hasDefaults) {
                 stored.start(settings);

@@ -18,6 +18,7 @@ import io.quorate.sql.session.setting.StatementSettings.ReadConsistency;
 import io.quorate.sql.session.transaction.ActiveTransaction.Snapshot;
 import io.quorate.sql.session.transaction.TransactionBlock.Level;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
@@ -54,6 +55,7 @@ public final class TransactionStarter {
 
     private Runnable onSessionUse = () -> {};
     private long sessionUses;
+    private Function<ByteSlice, @Nullable DuplicateError> duplicateErrors = _ -> null;
 
     TransactionStarter(
             ActiveTransaction active,
@@ -240,6 +242,9 @@ public final class TransactionStarter {
         block.startImplicit();
         isUnused = true;
         activate(begun);
+        if (begun.isOptimistic()) {
+            begun.reportDuplicatesBy(duplicateErrors);
+        }
         return begun;
     }
 
@@ -343,6 +348,11 @@ public final class TransactionStarter {
     /// Tells a listener of each [#requireGateway] and [#expectSessionUse] in a client's session.
     public void onSessionUse(Runnable listener) {
         onSessionUse = listener;
+    }
+
+    /// Sets the errors of [InternalTransaction#reportDuplicatesBy] for the session's optimistic transactions.
+    public void reportDuplicatesBy(Function<ByteSlice, @Nullable DuplicateError> errors) {
+        duplicateErrors = errors;
     }
 
     public boolean isDelegate() {

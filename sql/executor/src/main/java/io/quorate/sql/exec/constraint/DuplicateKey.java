@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
@@ -50,6 +51,32 @@ public record DuplicateKey(
         return Objects.hash(rows, index, format, schema);
     }
 
+    /// Returns the error for the entries of the deferrable key whose index has `key`; null if there is no such index.
+    public static @Nullable DuplicateError ofDeferrable(
+            ByteSlice key, SessionFormat format, Schema schema) {
+        for (TableDescriptor table : schema.tables()) {
+            for (IndexDescriptor index : table.secondary()) {
+                if (index.isDistinct()
+                        && index.deferral().isDeferrable()
+                        && !table.isPartitioned()
+                        && Keys.ofIndex(table, index).contains(key)) {
+                    TableRows rows = new TableRows(table);
+                    return rows.tellsColumnsOf(index)
+                            ? new DuplicateKey(rows, index, format, schema)
+                            : (_, _) -> violation(table, index);
+                }
+            }
+        }
+        return null;
+    }
+
+    private static QuorateException violation(TableDescriptor table, IndexDescriptor index) {
+        return new QuorateException(
+                        ErrorCode.UNIQUE_VIOLATION,
+                        "duplicate key value violates unique constraint \"" + index.name() + "\"")
+                .withObject(ErrorObject.ofConstraint(table.schema(), table.name(), index.name()));
+    }
+
     /// For an index whose entries do not tell the values of its columns.
     @SuppressWarnings("ArrayRecordComponent") // Two are equal only if they share the row.
     public record OfColumns(
@@ -84,20 +111,13 @@ public record DuplicateKey(
             values.add(shown(table, position, row, format));
         }
         QuorateException error =
-                new QuorateException(
-                                ErrorCode.UNIQUE_VIOLATION,
-                                "duplicate key value violates unique constraint \""
-                                        + index.name()
-                                        + "\"")
+                violation(table, index)
                         .withDetail(
                                 "Key ("
                                         + String.join(", ", names)
                                         + ")=("
                                         + String.join(", ", values)
-                                        + ") already exists.")
-                        .withObject(
-                                ErrorObject.ofConstraint(
-                                        table.schema(), table.name(), index.name()));
+                                        + ") already exists.");
         return index.isDeferrableRowKey() ? error.withHint(REINDEX_HINT) : error;
     }
 
