@@ -47,8 +47,7 @@ final class ReleasedViewsTest {
     void aRelationThatNoReleaseHasSaysItsClusterVersion() throws IOException {
         Set<String> released = releasedColumns().keySet();
         assertThat(currentViews().entrySet())
-                .filteredOn(
-                        each -> each.getValue().takesGrants() && !released.contains(each.getKey()))
+                .filteredOn(each -> !released.contains(each.getKey()))
                 .allMatch(each ->
                         each.getValue().traits().since() == VersionRange.SUPPORTED.newest());
     }

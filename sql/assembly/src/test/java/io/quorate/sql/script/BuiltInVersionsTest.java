@@ -165,6 +165,32 @@ public final class BuiltInVersionsTest {
         }
     }
 
+    @Test
+    void aSystemViewAndItsRowTypeAreStoredOnlyWhenEveryNodeHasThem() {
+        List<String> statements =
+                List.of(
+                        "CREATE VIEW placed AS SELECT * FROM quorate_internal.placement",
+                        "CREATE TABLE plain (r pg_stat_wal)",
+                        "CREATE TABLE many (r pg_stat_wal[])",
+                        "CREATE TABLE copied AS SELECT w FROM pg_stat_wal w",
+                        "CREATE TYPE pair AS (r pg_stat_wal)",
+                        "CREATE DOMAIN named AS pg_config",
+                        "CREATE VIEW tested AS SELECT NULL::pg_stat_wal IS NULL AS missing",
+                        "CREATE FUNCTION taking(pg_stat_wal[]) RETURNS int RETURN 1",
+                        "CREATE FUNCTION giving() RETURNS SETOF pg_config LANGUAGE sql AS 'TABLE pg_config'");
+        node.setClusterVersion(5);
+        try (Session session = open()) {
+            Statements.run(session, "CREATE TABLE older (r pg_stat_database, n int)");
+            for (String statement : statements) {
+                assertThat(Statements.answer(session, statement).getFirst())
+                        .as(statement)
+                        .endsWith("needs cluster version 6");
+            }
+            node.setClusterVersion(6);
+            statements.forEach(statement -> Statements.run(session, statement));
+        }
+    }
+
     private Map<String, Integer> currentVersions() {
         Map<String, Integer> versions = new TreeMap<>();
         Functions functions = Functions.builtin();

@@ -125,7 +125,7 @@ public final class BodyBinder {
             // Parsed again, so that no node occurs twice.
             Statement tree = Parser.parseStatement(AstPrinter.statement((Statement) normal));
             Resolution resolution = resolve(tree, null).resolution();
-            DefinitionVersions.check(tree, resolution, clusterVersion);
+            DefinitionVersions.check(tree, resolution, context.schema().catalog(), clusterVersion);
             stored.add(BoundSqlWriter.statement(tree, resolution, routine.oid()));
             targets.addAll(Uses.of(stored.getLast(), context.schema()));
             targets.addAll(resolution.keys());
@@ -139,7 +139,7 @@ public final class BodyBinder {
         for (Statement tree : statements) {
             Resolved resolved = resolve(tree, null);
             Resolution resolution = resolved.resolution();
-            DefinitionVersions.check(tree, resolution, clusterVersion);
+            DefinitionVersions.check(tree, resolution, context.schema().catalog(), clusterVersion);
             TextBodies.Stored text =
                     TextBodies.write(tree, resolution, context.schema(), context.searchPath());
             stored.add(new StoredQuery(text.text(), List.of(), List.of()));

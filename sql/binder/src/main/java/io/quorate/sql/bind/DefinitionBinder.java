@@ -414,7 +414,8 @@ public final class DefinitionBinder {
                                 ? Normalizer.RereadTimes.RELATIVE
                                 : Normalizer.RereadTimes.NONE);
         Resolved<T> result = normal == tree ? resolved : resolved(copy.apply(normal), bind);
-        DefinitionVersions.check(result.tree(), result.resolution(), clusterVersion);
+        DefinitionVersions.check(
+                result.tree(), result.resolution(), context.schema().catalog(), clusterVersion);
         return result;
     }
 

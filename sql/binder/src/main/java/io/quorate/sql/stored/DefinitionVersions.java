@@ -2,6 +2,7 @@ package io.quorate.sql.stored;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.ExprVersions;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.TableExpression.Join;
@@ -19,10 +20,14 @@ public final class DefinitionVersions {
     private DefinitionVersions() {}
 
     /// Throws 0A000 if the tree uses a function, an operator, a type, a system view or syntax of a later cluster version.
-    public static void check(Node tree, Resolution resolution, int clusterVersion) {
+    public static void check(
+            Node tree, Resolution resolution, Catalog catalog, int clusterVersion) {
         RequiredVersion.check(
                 clusterVersion,
-                required -> Trees.walk(tree, node -> add(node, resolution, required)));
+                required -> {
+                    required.includeRowTypes(catalog::rowTypeSince);
+                    Trees.walk(tree, node -> add(node, resolution, required));
+                });
     }
 
     private static void add(Node node, Resolution resolution, RequiredVersion required) {
@@ -40,7 +45,10 @@ public final class DefinitionVersions {
         if (node instanceof Join join && join.usingAlias() != null) {
             required.add(USING_ALIAS_SINCE, "an alias of USING");
         }
-        if (node instanceof TypeName name && !resolution.userTypes.containsKey(name)) {
+        Long userType = resolution.userTypes.get(node);
+        if (userType != null) {
+            required.addRowType(userType);
+        } else if (node instanceof TypeName name) {
             SqlType type = Types.byName(name.name().last());
             if (type != null) {
                 required.add(type);

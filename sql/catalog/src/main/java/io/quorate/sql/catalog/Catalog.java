@@ -6,12 +6,14 @@ import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The objects of all databases at one version. Immutable: a change makes a new catalog, which shares
@@ -193,6 +195,19 @@ public final class Catalog {
     public ValuesVersion valuesVersionOf(long databaseOid) {
         DatabaseDescriptor database = database(databaseOid);
         return database == null ? ValuesVersion.DEFAULT : database.valuesVersion();
+    }
+
+    /// Returns the first cluster version of the system view that has this row type, or an array of it. Returns 0 for other types.
+    public int rowTypeSince(long typeOid) {
+        long oid = typeOid % TableDescriptor.ARRAY_OID_OFFSET;
+        if (!SystemView.isReserved(oid)) {
+            return 0;
+        }
+        return Arrays.stream(PostgresVersion.values())
+                .flatMap(version -> Stream.ofNullable(systemViews.in(version).find(oid)))
+                .mapToInt(view -> view.traits().since())
+                .min()
+                .orElse(0);
     }
 
     Schema.SystemViews systemViews() {

@@ -5,6 +5,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.function.Consumer;
+import java.util.function.LongToIntFunction;
 
 /// Collects what a definition or plan uses, to find the first cluster version whose nodes all understand it.
 public final class RequiredVersion {
@@ -12,6 +13,9 @@ public final class RequiredVersion {
 
     /// The first use that needs `version`.
     private String subject = "";
+
+    /// Gives the first cluster version of a system view's row type by its oid, and 0 for other types.
+    private LongToIntFunction rowTypeVersions = _ -> 0;
 
     private RequiredVersion() {}
 
@@ -49,6 +53,16 @@ public final class RequiredVersion {
         add(kind.since(oid), kind.noun() + " " + name);
     }
 
+    /// Lets the types that are added from now on count with the system views whose row types they are.
+    public void includeRowTypes(LongToIntFunction versions) {
+        rowTypeVersions = versions;
+    }
+
+    /// Adds a type that may be the row type of a system view, or an array of one.
+    public void addRowType(long oid) {
+        add(rowTypeVersions.applyAsInt(oid), "the row type of this system view");
+    }
+
     /// Adds a type with its elements and fields.
     public void add(SqlType type) {
         SqlType element = type.element();
@@ -58,6 +72,7 @@ public final class RequiredVersion {
         if (type.hasKnownFields()) {
             type.fields().forEach(field -> add(field.type()));
         }
+        addRowType(type.oid());
         if (Types.byOid(type.oid()) != null) {
             add(BuiltIn.TYPE, type.oid(), type.name());
         }

@@ -3,6 +3,7 @@ package io.quorate.sql.system;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.internal.PlacementRule;
@@ -65,7 +66,11 @@ public final class PlacementView {
                         new SystemColumn("misplaced", SqlType.INT4, true),
                         new SystemColumn("led_elsewhere", SqlType.INT4, true),
                         new SystemColumn("problem", SqlType.TEXT, false)),
-                (context, scan) -> fill(client, meta, context, scan));
+                (context, scan) -> fill(client, meta, context, scan),
+                null,
+                List.of(),
+                new SystemView.Traits(
+                        false, ClusterFeature.REPLICA_ZONES.since(), SystemView.Readership.PUBLIC));
     }
 
     private static void fill(

@@ -39,18 +39,22 @@ public final class CatalogVersions {
     }
 
     public static void check(Catalog catalog, int clusterVersion) {
-        RequiredVersion.check(
-                clusterVersion, required -> new CatalogVersions(required).add(catalog));
+        RequiredVersion.check(clusterVersion, required -> over(catalog, required).add(catalog));
     }
 
-    public static void check(CatalogObject object, int clusterVersion) {
+    public static void check(CatalogObject object, Catalog catalog, int clusterVersion) {
         RequiredVersion.check(
-                clusterVersion, required -> new CatalogVersions(required).addObject(object));
+                clusterVersion, required -> over(catalog, required).addObject(object));
     }
 
     public static void check(AvailableExtension extension, int clusterVersion) {
         RequiredVersion.check(
                 clusterVersion, required -> new CatalogVersions(required).add(extension));
+    }
+
+    private static CatalogVersions over(Catalog catalog, RequiredVersion required) {
+        required.includeRowTypes(catalog::rowTypeSince);
+        return new CatalogVersions(required);
     }
 
     private void add(Catalog catalog) {
@@ -166,6 +170,7 @@ public final class CatalogVersions {
     }
 
     private void addType(long oid) {
+        required.addRowType(oid);
         SqlType type = Types.byOid((int) oid);
         if (type != null) {
             required.add(type);

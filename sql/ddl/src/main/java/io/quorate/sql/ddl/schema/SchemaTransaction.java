@@ -323,7 +323,7 @@ public final class SchemaTransaction {
 
     /// Adds an object, or replaces the one with its oid. Throws 0A000 if some node could not read it.
     public void put(CatalogObject object) {
-        CatalogVersions.check(object, manager.env().clusterVersion());
+        CatalogVersions.check(object, manager.catalog(), manager.env().clusterVersion());
         if (object.catalogKind().storage() == CatalogKind.Storage.EMBEDDED) {
             putDatabase(known().database().with(object));
         } else if (object instanceof DatabaseDescriptor database) {
