@@ -244,7 +244,7 @@ public final class DdlExecutor {
                 table.withInheritance(
                         Inheritance.NONE.withKey(
                                 new Inheritance.Key(parts.strategy(), parts.keys())));
-        PartitionKeys.checkKeys(parted);
+        PartitionKeys.checkKeys(parted, session);
         return parted;
     }
 

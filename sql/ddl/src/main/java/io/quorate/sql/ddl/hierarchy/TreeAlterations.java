@@ -71,7 +71,10 @@ public final class TreeAlterations {
                 new NotEnforcedConflicts(session).freeNames(actions.getFirst(), found);
         ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
         List<AlterAction> step =
-                actions.stream().map(each -> fallbacks.besideExisting(each, table)).toList();
+                actions.stream()
+                        .map(each -> fallbacks.besideExisting(each, table))
+                        .map(each -> fallbacks.underPrimaryKey(each, table))
+                        .toList();
         AlterAction action = step.getFirst();
         if (action instanceof AlterAction.AddConstraint(Constraint.NotNullOn written, _)) {
             addNotNull(written, table);
@@ -604,7 +607,10 @@ public final class TreeAlterations {
         }
         CheckDescriptor check = InheritedParts.checkNamed(name, table);
         boolean reachesChildren =
-                check != null && !check.validated() && isHandedDownCheck(name, table);
+                check != null
+                        && check.isEnforced()
+                        && !check.validated()
+                        && isHandedDownCheck(name, table);
         if (reachesChildren && leavesChildrenOut(table)) {
             throw invalid("constraint must be validated on child tables too");
         }

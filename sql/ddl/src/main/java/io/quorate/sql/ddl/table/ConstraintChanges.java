@@ -166,6 +166,9 @@ public final class ConstraintChanges {
                     ErrorCode.WRONG_OBJECT_TYPE,
                     shown + " is not a foreign key or check constraint");
         }
+        if (table.hasNotEnforced(name)) {
+            session.notice("00000", shown + " is NOT ENFORCED, skipping");
+        }
         NotNullDescriptor notNull = table.notNullNamed(name);
         if (notNull != null) {
             ColumnChanges.validateNotNull(table.columnOf(notNull), table, session);
@@ -173,19 +176,17 @@ public final class ConstraintChanges {
         }
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
         checks.replaceAll(check -> {
-            if (check.validated() || !check.name().equals(name)) {
+            if (check.validated() || !check.isEnforced() || !check.name().equals(name)) {
                 return check;
             }
-            requireEnforced(check.validity());
             validate(check, table, session);
             return check.withValidated(true);
         });
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         keys.replaceAll(key -> {
-            if (key.validated() || !key.name().equals(name)) {
+            if (key.validated() || !key.isEnforced() || !key.name().equals(name)) {
                 return key;
             }
-            requireEnforced(key.validity());
             TableDescriptor referenced =
                     Check.present(
                             changes.known().table(key.referencedTable()),
@@ -195,14 +196,6 @@ public final class ConstraintChanges {
         });
         if (!checks.equals(table.checks()) || !keys.equals(table.foreignKeys())) {
             changes.put(table.withChecks(checks).withForeignKeys(keys).compatibleWith(table));
-        }
-    }
-
-    private static void requireEnforced(Validity validity) {
-        if (validity == Validity.NOT_ENFORCED) {
-            throw new QuorateException(
-                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "cannot validate NOT ENFORCED constraint");
         }
     }
 

@@ -6,6 +6,7 @@ import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.listing.DefaultNames;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.ddl.database.CrossDatabaseNames;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public record ConstraintFallbacks(DdlSession session) {
     /// The SQLSTATEs that blame a definition, and not the transaction or the cluster.
     private static final Pattern INVALID = Pattern.compile("(?:0A|22|3F|42)...|55000");
+
+    private static final Pattern DEFAULT_NOT_NULL_NAME = Pattern.compile(".*_not_null\\d*");
 
     public TableStatement rewrite(TableStatement statement) {
         return (TableStatement) Trees.mapChildren(statement, part -> rewrite(part, null));
@@ -111,6 +114,33 @@ public record ConstraintFallbacks(DdlSession session) {
             }
         }
         return action;
+    }
+
+    /// Turns DROP CONSTRAINT of a NOT NULL that the primary key needs into a change to its default name, unless it has such a
+    /// name. PostgreSQL refuses that statement, but under release 0.5.0 the constraint could be a CHECK beside the key's own.
+    public AlterAction underPrimaryKey(AlterAction action, TableDescriptor table) {
+        if (!(action instanceof AlterAction.DropConstraint drop)) {
+            return action;
+        }
+        NotNullDescriptor dropped = table.notNullNamed(drop.name().text());
+        if (dropped == null
+                || !table.primaryKeyColumnIds().contains(dropped.columnId())
+                || DEFAULT_NOT_NULL_NAME.matcher(dropped.name()).matches()) {
+            return action;
+        }
+        Schema schema = session.changes().known();
+        String column = table.columnOf(dropped).name();
+        String name =
+                DefaultNames.choose(
+                        table.name(),
+                        column,
+                        "not_null",
+                        each -> !schema.hasConstraint(table.schema(), each));
+        session.notice(
+                "01000",
+                "column \"%s\" is in a primary key, so its NOT NULL constraint stays as \"%s\""
+                        .formatted(column, name));
+        return new AlterAction.RenameConstraint(drop.name(), new Name(name, 0), drop.position());
     }
 
     static boolean blamesDefinition(QuorateException error) {

@@ -3,10 +3,12 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.Partitioning.Partition;
 import io.quorate.sql.ddl.collation.IndexCollations;
+import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
 import java.util.ArrayList;
@@ -19,8 +21,8 @@ public final class PartitionKeys {
     private PartitionKeys() {}
 
     /// 0A000 for a unique index that does not tell in which partition a row is, as each of them would have
-    /// one of its own in PostgreSQL.
-    public static void checkKeys(TableDescriptor table) {
+    /// one of its own in PostgreSQL. A deferrable unique constraint gets a warning instead, because release 0.5.0 accepted it.
+    public static void checkKeys(TableDescriptor table, DdlSession session) {
         Partitioning parts = table.partitioning();
         Set<Long> ofPartitions =
                 parts == null ? Set.of() : Partitioning.ownIndexes(parts.partitions().stream());
@@ -30,13 +32,29 @@ public final class PartitionKeys {
                                 && !index.columnIds().isEmpty()
                                 && !ofPartitions.contains(index.oid()))
                 .forEach(index -> {
-                    IndexCollations.requireEnforceable(index, table);
-                    List<String> names = new ArrayList<>();
-                    for (int position : table.positionsOf(index)) {
-                        names.add(table.columns().get(position).name());
+                    try {
+                        checkIndex(index, table);
+                    } catch (QuorateException refusal) {
+                        if (index.unique()
+                                || index.isPrimaryKey()
+                                || refusal.code() != ErrorCode.FEATURE_NOT_SUPPORTED) {
+                            throw refusal;
+                        }
+                        session.warn(
+                                "01000",
+                                "constraint \"%s\" holds only within each partition: %s"
+                                        .formatted(index.name(), refusal.message()));
                     }
-                    checkKey(table, index.isPrimaryKey() ? "PRIMARY KEY" : "UNIQUE", names);
                 });
+    }
+
+    private static void checkIndex(IndexDescriptor index, TableDescriptor table) {
+        IndexCollations.requireEnforceable(index, table);
+        List<String> names = new ArrayList<>();
+        for (int position : table.positionsOf(index)) {
+            names.add(table.columns().get(position).name());
+        }
+        checkKey(table, index.isPrimaryKey() ? "PRIMARY KEY" : "UNIQUE", names);
     }
 
     public static void checkKey(TableDescriptor table, String kind, List<String> columns) {
