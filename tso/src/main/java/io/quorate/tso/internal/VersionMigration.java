@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// This release writes the formats of that version at once, so the step cannot be undone. It has three parts:
 ///
-/// 1. The node waits until every member runs this release and has no hold on a retired version. A majority would not do,
-///    because a hold is stored only on its own node. Until then the node changes nothing.
+/// 1. The node waits until every member runs this release. Until then it changes nothing. A majority would not do, because a
+///    hold is stored only on its own node. A hold on the retired version then moves to the new one.
 /// 2. It stores the new version in its copy of the cluster map. A member that crashed before this point, or that comes back
 ///    late, finds that version on a peer and follows without waiting.
 /// 3. When the first node registers, the oracle's leader raises the version in the replicated map.
@@ -66,15 +66,15 @@ public final class VersionMigration {
                         "Stop all nodes, then start them all with this release. To avoid the outage, upgrade node by node to release 0.5.0 first (from version 2 or 3 by way of 0.4.0), and confirm a held upgrade with ADMIN UPGRADE CLUSTER.");
     }
 
-    /// Returns once the node is at a supported version, which may take any time. Throws 55000 if it holds the retired version,
-    /// or if another node still runs at it.
+    /// Returns once the node is at a supported version, which may take any time. Throws 55000 if another node still runs at
+    /// the retired version.
     public void run() {
-        int held = HoldFile.read(env.disk());
         if (directory.map().isRetired()) {
-            migrate(held);
+            migrate(HoldFile.read(env.disk()));
         } else {
             consent();
         }
+        int held = HoldFile.read(env.disk());
         // A late member may have learned the new version from a peer before this step.
         if (held < TARGET) {
             log.warn(
@@ -87,17 +87,15 @@ public final class VersionMigration {
     private void migrate(int held) {
         ClusterMap map = directory.map();
         boolean isHeld = map.version() <= held && held < TARGET;
-        if (isHeld && !hasPeerMigrated()) {
-            throw new QuorateException(
-                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "node %d holds the cluster at version %d, but this release supports version %s"
-                                    .formatted(env.node().value(), held, VersionRange.SUPPORTED))
-                    .withHint(
-                            "To give up that hold, and with it the way back, start the node with --hold-version %d. Or start the previous release again, since the data is unchanged, and confirm its upgrade with ADMIN UPGRADE CLUSTER."
-                                    .formatted(TARGET));
-        }
         consent();
         awaitMembers(VersionRange.SUPPORTED.contains(held));
+        if (isHeld) {
+            HoldFile.write(env.disk(), TARGET);
+            log.warn(
+                    "the hold has moved to the oldest supported version; end it with ADMIN UPGRADE CLUSTER from={} to={}",
+                    held,
+                    TARGET);
+        }
         directory.leaveRetiredVersion();
         log.warn(
                 "migration done, there is no way back step={} from={} to={}",

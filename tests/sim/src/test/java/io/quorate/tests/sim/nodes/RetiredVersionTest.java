@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/// A cluster leaves a retired version only with all nodes stopped, and never against a hold.
+/// A cluster leaves a retired version only with all nodes stopped, and keeps its hold.
 final class RetiredVersionTest {
     private static final VersionRange OLD = new VersionRange(2, 4);
     private static final VersionRange PREVIOUS = new VersionRange(4, 5);
@@ -66,54 +66,46 @@ final class RetiredVersionTest {
     }
 
     @Test
-    void oneHoldStopsAllNodesUntilItIsReplaced() {
+    void aHoldMovesToTheOldestSupportedVersion() {
         hold(2, 4);
         restart(NEW, 1, 2, 3);
-        assertRefused("--hold-version 5");
+        assertServesAt(5);
+        restart(NEW, 1, 2, 3);
         scenario.world.runFor(Duration.ofSeconds(10));
-        assertThat(cluster.running()).isEmpty();
-        hold(2, 5);
-        restart(NEW, 2);
         assertServesAt(5);
         scenario.connect(1).run("ADMIN UPGRADE CLUSTER");
         assertServesAt(NEW.newest());
     }
 
     @Test
-    void aClusterThatThePreviousReleaseHoldsIsRefusedUntilItsUpgradeIsConfirmed() {
+    void aClusterThatThePreviousReleaseHoldsUpgradesOnceAllNodesRunTheNewOne() {
         hold(2, 4);
         restart(PREVIOUS, 1, 2, 3);
         assertServesAt(4);
-        restart(NEW, 1);
-        assertRefused("other nodes run at cluster version 4");
-        restart(NEW, 1, 2, 3);
-        assertRefused("node 2 holds the cluster at version 4");
-        scenario.world.runFor(Duration.ofSeconds(10));
-
-        restart(PREVIOUS, 1, 2, 3);
-        assertServesAt(4);
-        scenario.connect(1).run("ADMIN UPGRADE CLUSTER");
         restart(NEW, 2);
+        assertRefused("other nodes run at cluster version 4");
+        restart(PREVIOUS, 2);
+        scenario.world.runFor(Duration.ofSeconds(10));
+        assertServesAt(4);
+
+        restart(NEW, 1, 2, 3);
         assertServesAt(5);
-        restart(NEW, 1, 3);
-        assertServesAt(NEW.newest());
+        restart(PREVIOUS, 2);
+        assertServesAt(5);
     }
 
     @Test
     void theConsentOfThePreviousReleaseDoesNotCount() {
-        hold(3, 4);
-        restart(NEW, 1, 2, 3);
-        assertRefused("node 3 holds");
+        scenario.machine(3).kill();
+        restart(NEW, 1, 2);
         // Release 0.5.0 serves this while it starts, and cannot describe its cluster yet.
         Codec<Boolean> empty = Codecs.versioned(1, Codecs.NOTHING);
-        scenario.machine(3)
-                .env()
-                .network()
-                .serve(new Service<>("migration-consent", empty, empty), (_, _) -> true);
+        Service<Boolean, Boolean> consent = new Service<>("migration-consent", empty, empty);
+        scenario.machine(3).start(env -> env.network().serve(consent, (_, _) -> true));
         scenario.world.runFor(Duration.ofSeconds(10));
-        assertThat(cluster.running()).isEmpty();
-        restart(OLD, 1, 2, 3);
-        assertServesAt(4);
+        restart(OLD, 1, 2);
+        assertThat(scenario.connect(1).query("TABLE t")).isEqualTo("7");
+        assertThat(cluster.running()).allMatch(node -> node.env().clusterVersion() == 4);
     }
 
     @Test
