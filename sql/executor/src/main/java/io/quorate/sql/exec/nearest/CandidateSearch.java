@@ -46,6 +46,11 @@ public final class CandidateSearch {
     /// The hashed references of the rows whose postings may be outdated.
     private final BitSet changed = new BitSet();
 
+    private boolean probesAll;
+
+    /// Whether the last search has ranked every partition.
+    private boolean hasProbedAll;
+
     /// @param isAll whether the index has no other rows
     /// @param scoreMax the score of the worst candidate
     public record Candidates(List<ByteSlice> references, boolean isAll, float scoreMax) {}
@@ -105,6 +110,7 @@ public final class CandidateSearch {
         Ranking ranking = new Ranking(count);
         ranking.offerAll(unpartitioned);
         List<Partition> probed = probed(depth, count);
+        hasProbedAll = probed.size() == nearestFirst.size();
         for (int ranked = 0; ranked < probed.size(); ) {
             ranked += rankBatch(probed.subList(ranked, probed.size()), ranking);
         }
@@ -112,7 +118,16 @@ public final class CandidateSearch {
         return new Candidates(references, references.size() < count, ranking.limit());
     }
 
+    /// Makes all later searches rank every partition. Returns false if the last one has done that already.
+    public boolean widenToAllPartitions() {
+        probesAll = true;
+        return !hasProbedAll;
+    }
+
     private List<Partition> probed(double depth, int candidates) {
+        if (probesAll) {
+            return nearestFirst;
+        }
         double probes = effort.probes(depth);
         double postingsLeft =
                 Math.max(effort.postings(depth, postings), POSTINGS_PER_CANDIDATE_MIN * candidates);

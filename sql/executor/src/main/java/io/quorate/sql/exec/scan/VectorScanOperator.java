@@ -53,7 +53,8 @@ import org.jspecify.annotations.Nullable;
 /// the result. The rounds do not depend on how many rows are wanted, so all pages of a query are
 /// cut from one sequence.
 ///
-/// The scan ends when the frontier is beyond the filter's bound on the distance. If the index
+/// Once the frontier is beyond the filter's bound on the distance, the rounds rank all partitions,
+/// and the scan ends when such a round's frontier is beyond it too. If the index
 /// cannot search deeper, or the memory is full, it scans the table for the other rows. Without a
 /// bound it also does that after the index's last row, for the rows that have no distance.
 public final class VectorScanOperator implements Operator {
@@ -205,6 +206,7 @@ public final class VectorScanOperator implements Operator {
             return State.NEEDS_TABLE;
         }
         int rank = (int) Math.round(SETTLED_PER_DEPTH * depth);
+        double searched = depth;
         depth *= depth < LARGE_DEPTH ? 4 : 2;
         if (candidates.isAll()) {
             settle(Double.POSITIVE_INFINITY);
@@ -216,10 +218,13 @@ public final class VectorScanOperator implements Operator {
         distances.sort(null);
         double frontier = distances.get(rank - 1);
         settle(frontier);
-        return bound == null
-                        || Boolean.TRUE.equals(evaluateAhead(bound, new Object[] {frontier}, true))
-                ? State.SEARCHING
-                : State.FOUND_ALL;
+        if (bound == null
+                || Boolean.TRUE.equals(evaluateAhead(bound, new Object[] {frontier}, true))) {
+            return State.SEARCHING;
+        }
+        // The next round runs only if the result is short. Any partition may have the missing rows.
+        depth = searched;
+        return index.widenToAllPartitions() ? State.SEARCHING : State.FOUND_ALL;
     }
 
     /// Reads the rows of the new candidates. Returns false if the memory is full. Returned rows
