@@ -220,6 +220,7 @@ public final class Migration {
         if (move.isFinished() || !replication.exists()) {
             throw notStarted();
         }
+        replication.requireNoneExcluded();
         replication.renew(source.address().withPasswords());
         return replication;
     }

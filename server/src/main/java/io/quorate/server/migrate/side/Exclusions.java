@@ -16,7 +16,7 @@ public record Exclusions(List<String> schemas, List<String> relations, List<Stri
     public static final Exclusions NONE = new Exclusions(List.of(), List.of(), List.of());
 
     /// A condition on `nspname` and `relname`. The names come from a setting of the session, so they never become part of a query.
-    static final String IS_MOVED =
+    public static final String IS_MOVED =
             """
             nspname !~ '^%s$' AND NOT coalesce(nullif(current_setting('quorate_migrate.excluded', true), ''), '{}')::text[] && ARRAY[
                 concat('"', replace(nspname, '"', '""'), '"'),

@@ -236,6 +236,22 @@ final class ManagedSourceTest {
     }
 
     @Test
+    void whatStartHasMovedCannotBeLeftOutLater() throws SQLException {
+        create(
+                "whole",
+                SALES
+                        + "; CREATE SCHEMA audit; CREATE TABLE audit.log (id serial PRIMARY KEY); INSERT INTO audit.log DEFAULT VALUES");
+        migrate(0, "start");
+        assertThat(migrate(1, "finish", "--exclude-table=audit.log"))
+                .contains("the move already includes audit.log");
+        assertThat(migrate(1, "verify", "--exclude-schema=audit"))
+                .contains("the move already includes audit.log");
+        migrate(0, "finish");
+        assertThat(Sql.longs(to, "INSERT INTO audit.log DEFAULT VALUES RETURNING id"))
+                .containsExactly(2L);
+    }
+
+    @Test
     void checkLetsANodeConnect() throws SQLException, IOException {
         create("relative", SALES);
         List<String> arguments = new ArrayList<>(List.of("migrate", "check", "--url=" + cluster));
