@@ -64,7 +64,7 @@ class LayoutTest {
     /// The ways to evaluate stored expressions outside of a client's own statement, and the only
     /// classes that may use them. `BuildPlan`, `RowFilters` and `ServiceFactory` (for ANALYZE) evaluate
     /// without a session, where no user's code can run. `firstRowAsCaller` validates the checks that
-    /// the running statement adds.
+    /// the running statement adds, and those of a domain inside `actAsOwnerOf`.
     private static final Map<String, Set<String>> STORED_CODE =
             Map.of(
                     "RowConversion.<init>", Set.of("StoredCode", "BuildPlan"),

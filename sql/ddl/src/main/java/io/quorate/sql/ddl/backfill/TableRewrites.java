@@ -11,11 +11,9 @@ import io.quorate.sql.ddl.schema.DdlSession.Author;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.backfill.BuildPlan;
 import io.quorate.sql.exec.backfill.RowMapping;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.build.Expressions;
-import io.quorate.sql.parse.ast.build.Trees;
-import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.cast.Casts;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,38 +140,15 @@ public final class TableRewrites {
         return table.withColumns(columns, table.nextColumnId());
     }
 
-    /// Whether a stored column had the same definition and inputs before. As in PostgreSQL, it then
-    /// keeps its values, which an earlier body of a function may have computed.
-    private static boolean keepsValues(
-            ColumnDescriptor column, TableDescriptor from, TableDescriptor to) {
+    /// Whether a stored column was generated before, and has a type to which its values can be assigned.
+    /// As in PostgreSQL, it then keeps them, since an earlier body of a function may have computed them.
+    private static boolean keepsValues(ColumnDescriptor column, TableDescriptor from) {
         int position = from.positionOf(column.id());
         ColumnDescriptor old = position < 0 ? null : from.columns().get(position);
         return old != null
                 && old.isGenerated()
-                && old.type().equals(column.type())
-                && withNumbers(old, from).equals(withNumbers(column, to));
-    }
-
-    /// Returns the expression of a generated column, with numbers and types for the names of columns.
-    private static String withNumbers(ColumnDescriptor generated, TableDescriptor table) {
-        return AstPrinter.expression(
-                Trees.rewrite(
-                        Parser.parseExpression(
-                                Check.present(generated.defaultSql(), "it is generated")),
-                        node -> {
-                            ColumnDescriptor input =
-                                    node instanceof Expression.ColumnReference named
-                                            ? table.column(named.last())
-                                            : null;
-                            return input == null
-                                    ? node
-                                    : Expressions.column(
-                                            input.id()
-                                                    + " "
-                                                    + input.type().oid()
-                                                    + " "
-                                                    + input.collation());
-                        }));
+                && (old.type().sameTypeAs(column.type())
+                        || Casts.canCoerce(old.type(), column.type(), CastContext.ASSIGNMENT));
     }
 
     private static TableDescriptor withoutMissingValues(TableDescriptor table) {
@@ -191,7 +166,7 @@ public final class TableRewrites {
             long writer,
             DdlSession session) {
         Backfill backfill = new Backfill(session);
-        TableDescriptor converted = withoutGeneration(to, column -> keepsValues(column, from, to));
+        TableDescriptor converted = withoutGeneration(to, column -> keepsValues(column, from));
         RowMapping mapping =
                 RowMapping.ofRewrite(
                         from, to, session.conversion(from, converted, using, author), writer);

@@ -306,13 +306,15 @@ public final class Recomputation {
     /// Throws 42501 if a caller without an owner's privileges would make the code of a third role, or
     /// its own, run with them. The owner of a type could otherwise become that of any table which
     /// uses the type.
-    private void requireTrust(DependencyClosure closure, long object) {
-        long owner = changes.known().ownerOf(object);
-        if (staleness.occasion() == Occasion.STATEMENT
-                && !session.principal().hasPrivilegesOf(owner)
-                && !closure.isTrustedBy(owner)) {
+    static void requireTrust(DependencyClosure closure, long object, DdlSession session) {
+        long owner = session.changes().known().ownerOf(object);
+        if (!session.principal().hasPrivilegesOf(owner) && !closure.isTrustedBy(owner)) {
             throw Principal.refusal("only its owner may run the code of other roles that it uses");
         }
+    }
+
+    private void requireTrust(DependencyClosure closure, long object) {
+        requireTrust(closure, object, session);
     }
 
     private void requireNoBuild() {

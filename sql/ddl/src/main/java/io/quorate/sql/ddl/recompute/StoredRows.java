@@ -37,6 +37,10 @@ public final class StoredRows {
                 .forEach((oid, outdated) -> {
                     TableDescriptor table =
                             Check.present(session.changes().known().table(oid), "it is locked");
+                    outdated.stream()
+                            .filter(each -> each.kind() != Computation.Kind.DOMAIN_CHECK)
+                            .forEach(each ->
+                                    Recomputation.requireTrust(each.closure(), oid, session));
                     Set<String> columns =
                             outdated.stream()
                                     .filter(each ->

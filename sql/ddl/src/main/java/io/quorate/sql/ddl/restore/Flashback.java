@@ -13,7 +13,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.store.RemovalLog;
-import io.quorate.sql.ddl.database.CrossDatabaseNames;
+import io.quorate.sql.ddl.resolve.CrossDatabaseNames;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;

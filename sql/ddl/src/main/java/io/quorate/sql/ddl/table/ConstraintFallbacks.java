@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.listing.DefaultNames;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
-import io.quorate.sql.ddl.database.CrossDatabaseNames;
+import io.quorate.sql.ddl.resolve.CrossDatabaseNames;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;

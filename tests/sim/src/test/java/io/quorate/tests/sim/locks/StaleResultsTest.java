@@ -274,9 +274,10 @@ final class StaleResultsTest {
             String value =
                     other.ask(
                             "SELECT %s FROM (VALUES (2)) AS one (x)".formatted(path.expression()));
-            String query = "SELECT count(*) FROM %s WHERE x + 0 = 2 AND (%s) = '%s'";
-            if (!other.ask(query.formatted(table, path.expression(), value.replace("'", "''")))
-                    .equals("1")) {
+            String query =
+                    "SELECT count(*) FROM %s WHERE x + 0 = 2 AND (%s) = '%s'"
+                            .formatted(table, path.expression(), value.replace("'", "''"));
+            if (!other.ask(query).equals("1")) {
                 faults.add(
                         "%s: %s misses a row by %s"
                                 .formatted(change.statement(), table, path.expression()));

@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.database;
+package io.quorate.sql.ddl.resolve;
 
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.Constraint;
