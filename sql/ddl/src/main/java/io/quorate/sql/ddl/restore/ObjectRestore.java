@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.CatalogKind;
@@ -120,8 +121,8 @@ public final class ObjectRestore {
         schemaOids.forEach(numbers::redirect);
         prerequisites.redirect(numbers);
         numbers.translateCollations(collation -> locale.translated(collation, live));
-        List<RightsDescriptor> rights =
-                rightsOf(own.all(), isPrivate && schemaOids.isEmpty(), numbers);
+        boolean closesTables = isPrivate && schemaOids.isEmpty();
+        List<RightsDescriptor> rights = rightsOf(own.all(), closesTables, numbers);
         rights.addAll(rightsOf(others, false, numbers));
 
         requireTableNames();
@@ -162,6 +163,17 @@ public final class ObjectRestore {
         foreignKeys.validate(own.tables().values(), numbers);
         recompute(own.tables().values(), numbers);
         StoredStems.warn(tables.values(), past.database().valuesVersion(), session);
+        // Only now, so that the restore runs the former owner's code as that role.
+        List<Securable> copied = securablesOf(own.all());
+        if (closesTables && copied.stream().anyMatch(roles::hasOtherOwnerNow)) {
+            session.notice(
+                    "00000",
+                    "the copy belongs to the current role, since its original has another owner now");
+            copied.forEach(each ->
+                    changes.put(
+                            new RightsDescriptor(
+                                    numbers.id(each.oid()), session.principal().oid(), null)));
+        }
     }
 
     /// Mends the results that the live definitions outdate.
@@ -257,7 +269,7 @@ public final class ObjectRestore {
         own.tables().keySet().forEach(old -> oids.translateIn(numbers.id(old)));
     }
 
-    /// @param isPrivate whether the objects go to the current role, without grants
+    /// @param isPrivate whether the objects lose their grants. They keep their owners, whose code they run
     private List<RightsDescriptor> rightsOf(
             List<CatalogObject> objects, boolean isPrivate, Renumbering numbers) {
         List<RightsDescriptor> rights = new ArrayList<>();
@@ -265,7 +277,8 @@ public final class ObjectRestore {
             long oid = numbers.id(object.oid());
             rights.add(
                     isPrivate
-                            ? new RightsDescriptor(oid, session.principal().oid(), null)
+                            ? new RightsDescriptor(
+                                    oid, roles.requireOwner(Acls.owner(past, object.oid())), null)
                             : roles.rightsOf(object.oid(), oid));
         }
         return rights;

@@ -80,9 +80,15 @@ final class RestoredRoles {
         if (hasChanged) {
             session.warn(
                     "01000",
-                    "the owner, privileges or policies have changed since, so the copy belongs to the current role and has no grants");
+                    "the owner, privileges or policies have changed since, so the copy has no grants");
         }
         return hasChanged;
+    }
+
+    /// Whether an object still exists, and has been given to another role.
+    boolean hasOtherOwnerNow(Securable old) {
+        return live.holderOf(old.oid()) != null
+                && Acls.owner(live, old.oid()) != Acls.owner(source.schema(), old.oid());
     }
 
     private boolean hasOtherAccessNow(CatalogObject old) {

@@ -292,6 +292,26 @@ class FlashbackTest {
     }
 
     @Test
+    void aCopyWithoutGrantsDoesNotRunItsOwnersCodeAsTheCaller() {
+        String body =
+                "FUNCTION f(i int) RETURNS int IMMUTABLE RETURN %d / (current_user = 'ann')::int";
+        admin.run("CREATE ROLE ann; GRANT ALL ON SCHEMA public TO ann");
+        other.run("SET ROLE ann; CREATE " + body.formatted(1));
+        other.run("CREATE TABLE t AS SELECT 1 AS x; CREATE INDEX ON t (f(x))");
+        String copy = "FLASHBACK TABLE t AS OF SYSTEM TIME " + now().value() + " RENAME TO ";
+        other.run("GRANT SELECT ON t TO PUBLIC; CREATE OR REPLACE " + body.formatted(2));
+
+        admin.run(copy + "kept; REINDEX TABLE kept");
+        admin.run("ALTER TABLE t OWNER TO quorate; " + copy + "taken");
+        assertThat(admin.notices()).noneMatch(each -> each.contains("out of date"));
+        assertThat(
+                        admin.ask(
+                                "SELECT tablename, tableowner FROM pg_tables WHERE tablename IN ('kept', 'taken') ORDER BY 1"))
+                .isEqualTo("kept|ann, taken|quorate");
+        assertThat(other.ask("TABLE taken")).isEqualTo("ERROR 42501");
+    }
+
+    @Test
     void thePastShowsARoleNothingThatItMayNotReadNow() {
         admin.run("CREATE ROLE ann; CREATE TABLE t AS SELECT 1 AS x; GRANT SELECT ON t TO ann");
         admin.run("CREATE FUNCTION peek() RETURNS int SECURITY DEFINER RETURN (SELECT x FROM t)");
