@@ -58,7 +58,9 @@ final class Features {
                     new Feature(0.2, RoutineFeatures::vectorSearch),
                     new Feature(0.3, Features::deferrableKey),
                     new Feature(0.4, Features::arrivingRows),
-                    new Feature(0.25, RoutineFeatures::replacedIndexFunction));
+                    new Feature(0.25, RoutineFeatures::replacedIndexFunction),
+                    new Feature(0.5, MigrationFeatures::parameters),
+                    new Feature(0.5, MigrationFeatures::deployments));
 
     private Features() {}
 

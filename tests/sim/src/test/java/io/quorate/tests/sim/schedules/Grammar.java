@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 /// - `block`, `opening` and `alone`: statements that must be in a transaction block, at its start, or outside one;
 /// - `backfill`: writes that follow a schema change;
 /// - `hold` and `scan`: writes that lock one row, and that may wait for several in turn;
-/// - `sweep` and `payment`: writes that lock all rows of `orders` in turn, and assignments to one of them.
+/// - `sweep` and `payment`: writes that lock all rows of `orders` in turn, and assignments to one of them;
+/// - `prelude` and `request`: the first statement of a migration, and an application's transaction beside it.
 final class Grammar {
     private static final Pattern SYMBOL = Pattern.compile("\\{(\\w+)}");
 

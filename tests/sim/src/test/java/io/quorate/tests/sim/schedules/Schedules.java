@@ -17,7 +17,7 @@ final class Schedules {
     private static final int CANDIDATES = 4;
 
     /// Symbols that mostly repeat their first choice within a schedule, so that sessions conflict.
-    private static final Set<String> CONTENDED = Set.of("table", "relation", "old", "new");
+    private static final Set<String> CONTENDED = Set.of("table", "relation", "old", "new", "edit");
 
     /// How many rows have to arrive in a [relay][#relay] until one is too late for the third run.
     private static final int RELAY_ROUNDS = 3;
@@ -72,7 +72,60 @@ final class Schedules {
             return new Schedule(
                     Collections.nCopies(Runner.SESSIONS, Settings.DEFAULT), relay(first));
         }
+        for (Grammar.Part part : grammar.parts) {
+            if (!part.alternatives("request").isEmpty() && chance(0.2)) {
+                return new Schedule(
+                        Collections.nCopies(Runner.SESSIONS, Settings.DEFAULT),
+                        deployment(part, first));
+            }
+        }
         return new Schedule(settings, chance(0.2) ? queue(first) : mixture(first));
+    }
+
+    /// A migration of several statements runs in one transaction, beside one or two requests of an
+    /// application. It begins before them, or after the first statements of one.
+    private List<Step> deployment(Grammar.Part application, int first) {
+        int count = chance(0.25) ? 3 : 2;
+        int migrating = random.nextInt(2);
+        for (int i = 0; i < count; i++) {
+            begin((first + i) % Runner.SESSIONS);
+            if (i == migrating) {
+                if (chance(0.7)) {
+                    add(Kind.WRITE, "{prelude}", "");
+                }
+                do {
+                    add(oneOf(application.changes()));
+                } while (chance(0.3));
+                if (chance(0.7)) {
+                    add(Kind.WRITE, oneOf(application.alternatives("backfill")), "");
+                }
+            } else {
+                add(Kind.WRITE, "{request}", "");
+            }
+            add(Kind.BOUNDARY, "COMMIT", "");
+        }
+        return overlap(first);
+    }
+
+    /// Merges the sessions' steps. Each session runs a part of its steps in turn, and then the rest.
+    private List<Step> overlap(int first) {
+        List<Step> merged = new ArrayList<>();
+        List<List<Step>> rests = new ArrayList<>();
+        for (int i = 0; i < Runner.SESSIONS; i++) {
+            int turn = (first + i) % Runner.SESSIONS;
+            List<Step> own = steps.stream().filter(step -> step.session() == turn).toList();
+            if (own.isEmpty()) {
+                continue;
+            }
+            // The first session mostly pauses after a read, and the others before their COMMIT.
+            int usual = i == 0 && own.get(1).kind() == Kind.QUERY ? 2 : own.size() - 1;
+            int begun = chance(0.7) ? usual : random.nextInt(2, own.size());
+            merged.addAll(own.subList(0, begun));
+            rests.add(own.subList(begun, own.size()));
+        }
+        Collections.shuffle(rests, random);
+        rests.forEach(merged::addAll);
+        return merged;
     }
 
     /// One session sweeps a table, while two others in turn insert a row and hold it. Each commit makes the sweep run again, up
