@@ -61,8 +61,18 @@ class BesideMigrationTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"simple", "extended"})
+    void aStatementMayNameANewColumn(String protocol) throws Exception {
+        try (Connection client = cluster.connect(Map.of("preferQueryMode", protocol))) {
+            String update = "UPDATE migrated SET views = views + 1 RETURNING views";
+            assertThat(duringMigration(client, () -> Rows.query(client, update)))
+                    .containsExactly("8");
+        }
+    }
+
     @Test
-    void soDoesACursor() throws Exception {
+    void aCursorRunsOnTheNewDefinition() throws Exception {
         try (Connection client = cluster.connect()) {
             Rows.execute(client, "BEGIN");
             List<String> rows =
