@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import java.util.Set;
 
 /// Decides which indexes queries avoid, because a corrected built-in may have outdated their entries.
 ///
@@ -15,6 +16,9 @@ import io.quorate.sql.type.TypeKind;
 public final class OutdatedIndexes {
     /// The cluster version that came with the corrections in [#isCorrected].
     private static final int CORRECTED_IN = 5;
+
+    /// The functions that make text of a `bytea` without reading `bytea_output`.
+    private static final Set<String> BYTE_ENCODERS = Set.of("encode", "md5");
 
     private OutdatedIndexes() {}
 
@@ -26,20 +30,47 @@ public final class OutdatedIndexes {
         for (IndexDescriptor index : table.secondary()) {
             if (index.isValid()
                     && index.isAbout(column.id())
-                    && (table.computed().isOutdated(index)
-                            || (table.builtInsOf(index) < CORRECTED_IN
-                                    && Exprs.any(expression, OutdatedIndexes::isCorrected)))) {
+                    && (table.computed().isOutdated(index) || isAtRisk(table, index, expression))) {
                 return false;
             }
         }
         return true;
     }
 
+    /// Returns whether queries avoid an index for one of its expressions until it has been checked.
+    public static boolean isAtRisk(TableDescriptor table, IndexDescriptor index, Expr expression) {
+        return table.builtInsOf(index) < CORRECTED_IN
+                && Exprs.any(expression, OutdatedIndexes::isCorrected);
+    }
+
+    /// Returns whether the result of an expression can depend on `extra_float_digits`.
+    public static boolean printsFloat(Expr expression) {
+        return Exprs.any(
+                expression, each -> prints(each, TypeKind.FLOAT4) || prints(each, TypeKind.FLOAT8));
+    }
+
+    /// Returns whether the result of an expression can depend on `bytea_output`.
+    public static boolean printsBytes(Expr expression) {
+        return Exprs.any(
+                expression,
+                each ->
+                        prints(each, TypeKind.BYTEA)
+                                && !Exprs.callsItself(
+                                        each, callee -> BYTE_ENCODERS.contains(callee.name())));
+    }
+
     /// Whether the root of an expression casts to `xid`, or prints a float or a `"char"`.
     private static boolean isCorrected(Expr expr) {
         return (expr instanceof Expr.Cast && expr.type().sameTypeAs(SqlType.XID))
-                || (isText(expr.type())
-                        && expr.children().stream().anyMatch(each -> hasNewText(each.type())));
+                || prints(expr, TypeKind.FLOAT4)
+                || prints(expr, TypeKind.FLOAT8)
+                || prints(expr, TypeKind.CHAR);
+    }
+
+    /// Whether the root of an expression makes text or JSON of values of a kind.
+    private static boolean prints(Expr expr, TypeKind kind) {
+        return isText(expr.type())
+                && expr.children().stream().anyMatch(each -> contains(each.type(), kind));
     }
 
     private static boolean isText(SqlType type) {
@@ -50,12 +81,10 @@ public final class OutdatedIndexes {
                 || (element != null && isText(element));
     }
 
-    private static boolean hasNewText(SqlType type) {
+    private static boolean contains(SqlType type, TypeKind kind) {
         SqlType element = type.element();
-        return type.kind() == TypeKind.FLOAT4
-                || type.kind() == TypeKind.FLOAT8
-                || type.kind() == TypeKind.CHAR
-                || (element != null && hasNewText(element))
-                || type.fields().stream().anyMatch(field -> hasNewText(field.type()));
+        return type.kind() == kind
+                || (element != null && contains(element, kind))
+                || type.fields().stream().anyMatch(field -> contains(field.type(), kind));
     }
 }

@@ -29,8 +29,7 @@ final class IndexCheck {
     private final StatementAccess statement;
     private long expectedEntries;
 
-    /// The last row that was found to disagree with the index; null if there is none.
-    private CheckedRows.@Nullable Row differingRow;
+    private boolean hasDifferingRow;
 
     IndexCheck(CheckedRows table, IndexDescriptor index, StatementAccess statement) {
         this.table = table;
@@ -60,7 +59,7 @@ final class IndexCheck {
                         return;
                     }
                     boolean isDuplicate = value != null && isBackedByRow(entry.key(), value);
-                    differingRow = row;
+                    hasDifferingRow = true;
                     if (isDuplicate) {
                         throw duplicate(row.values());
                     }
@@ -74,9 +73,9 @@ final class IndexCheck {
                 });
     }
 
-    /// Returns the row that the check failed on; null if it failed on an entry without a row.
-    CheckedRows.@Nullable Row differingRow() {
-        return differingRow;
+    /// Whether the check has failed on a row, and not on an entry without one.
+    boolean hasDifferingRow() {
+        return hasDifferingRow;
     }
 
     /// As [#finish], but allows the duplicates of a deferrable constraint, whose check may be pending.
@@ -171,7 +170,7 @@ final class IndexCheck {
                         .anyMatch(expected ->
                                 expected.key().equals(key) && expected.value().equals(value));
         if (!isBacked) {
-            differingRow = row;
+            hasDifferingRow = true;
         }
         return isBacked;
     }

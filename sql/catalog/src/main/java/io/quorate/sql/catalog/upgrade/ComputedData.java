@@ -50,6 +50,10 @@ public record ComputedData(
         return new ComputedData(indexesVersion, rowsVersion, entries, problems);
     }
 
+    public ComputedData withIndexesVersion(int version) {
+        return new ComputedData(version, rowsVersion, outdated, problems);
+    }
+
     /// Returns the record of a copy, which has the problems of its original.
     public ComputedData renumbered(IdMap ids) {
         List<Entries> copied =

@@ -1,287 +1,249 @@
 package io.quorate.sql.ddl.legacy;
 
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.CheckDescriptor;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.dependency.Computation;
+import io.quorate.sql.catalog.dependency.Computation.Kind;
+import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.ddl.lease.SchemaPin;
-import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.recompute.Recomputation;
+import io.quorate.sql.ddl.recompute.StoredRows;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.exec.Execution;
 import io.quorate.sql.integrity.IndexComparison;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.parse.print.Identifiers;
-import io.quorate.txn.internal.StatementAccess;
+import io.quorate.sql.row.IndexRecords;
+import io.quorate.sql.stored.OutdatedIndexes;
+import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Compares what a table has stored with what its expressions compute now. It only reads, and
+/// Compares what a table has stored with what its [Computation]s give now. It only reads, and
 /// writers go on meanwhile.
 ///
-/// A difference proves nothing if the expression fails in this session, or depends on the
-/// session. The check leaves such a rule as it is, and passes on a warning. An index with stray
-/// entries is wrong for every session, so it is outdated all the same.
+/// A difference proves a corrected built-in only if built-ins alone decide the result. A user's
+/// function may have been replaced, or may read settings that only the application knows. The check
+/// passes on a warning for such a difference, and for an expression that fails.
 final class ComputedDataCheck {
+    private static final Set<String> COMPARISONS = Set.of("=", "<>", "<", "<=", ">", ">=");
+
     private final TableDescriptor table;
     private final DdlSession session;
+    private final Schema schema;
     private final Consumer<String> warnings;
-
-    /// A rule that the scan of a table still evaluates.
-    private record Watched(
-            String name,
-            RowRule rule,
-            UnaryOperator<@Nullable Object[]> evaluation,
-            Supplier<List<String>> remedies) {}
 
     /// Throws SERIALIZATION_FAILURE if the table has changed.
     ComputedDataCheck(TableDescriptor table, DdlSession session, Consumer<String> warnings) {
         this.table = table;
         this.session = session;
         this.warnings = warnings;
-        TableDescriptor now = session.changes().known().table(table.oid());
+        schema = session.changes().known();
+        TableDescriptor now = schema.table(table.oid());
         if (now == null || now.version() != table.version()) {
             throw SchemaPin.schemaChanged();
         }
     }
 
-    /// Whether a table has rules about rows, judging by its descriptor alone. A partitioned table
-    /// stands for the bounds of its partitions.
-    static boolean hasRowRules(TableDescriptor table) {
-        Inheritance.Key key = table.inheritance().key();
-        if (key != null) {
-            return key.keys().stream()
-                    .anyMatch(sql ->
-                            !(Parser.parseExpression(sql) instanceof Expression.ColumnReference));
-        }
-        return table.checks().stream().anyMatch(CheckDescriptor::validated)
-                || table.visibleColumns().stream().anyMatch(ColumnDescriptor::isGenerated);
+    /// Lists the stored columns and checks of a table. A partitioned table has no rows, and its key
+    /// expressions stand for the bounds of its partitions.
+    static List<Computation> ofRows(TableDescriptor table) {
+        return Computation.definedBy(table).stream()
+                .filter(each -> each.kind() != Kind.INDEX)
+                .filter(each -> (each.kind() == Kind.PARTITION_KEY) == table.isPartitioned())
+                .filter(each ->
+                        each.kind() != Kind.PARTITION_KEY
+                                || !(Parser.parseExpression(each.sql())
+                                        instanceof Expression.ColumnReference))
+                .toList();
     }
 
-    /// Returns whether an index differs from what its expressions give, so that a rebuild mends it.
+    /// Returns whether queries must avoid an index, because a corrected built-in can have made it
+    /// differ from its rows.
     boolean isOutdated(IndexDescriptor index) {
         String name = "index " + Identifiers.quote(index.name());
-        try {
-            // The expressions of other indexes may fail.
-            TableDescriptor alone = table.withSecondary(List.of(index)).withoutUnusedColumns();
-            StatementAccess statement = session.changes().transaction().statement();
-            return switch (IndexComparison.of(
-                    alone,
-                    index,
-                    session.hiddenColumns(alone),
-                    statement,
-                    session.changes().known())) {
-                case IndexComparison.Equal _ -> false;
-                case IndexComparison.SurplusEntry _ -> true;
-                case IndexComparison.DifferingRow(List<@Nullable Object> row) ->
-                        IndexComparison.hasStrayEntry(alone, index, statement)
-                                || isConclusive(
-                                        name,
-                                        RowRule.ofIndex(alone, index, session),
-                                        row.toArray());
-            };
-        } catch (QuorateException error) {
-            skip(name, error);
-            return false;
-        }
+        return unlessFailing(
+                name,
+                () -> {
+                    if (StoredRows.compare(index, table, session) == IndexComparison.EQUAL) {
+                        return false;
+                    }
+                    if (expressionsOf(index).stream()
+                                    .anyMatch(each -> OutdatedIndexes.isAtRisk(table, index, each))
+                            || !(dependsOnApplication(index) || printsFloat(index))) {
+                        return true;
+                    }
+                    warnings.accept(Remedies.ofUnprovenIndex(table, index));
+                    return false;
+                });
     }
 
-    /// Describes the duplicates that a rebuild of the index would fail on; null if there are none.
-    @Nullable String duplicatesIn(IndexDescriptor index) {
+    /// Returns whether a rebuild under default settings could give an index other keys than the
+    /// application computes.
+    boolean isUnsafeToRebuild(IndexDescriptor index) {
+        return dependsOnApplication(index) || (printsFloat(index) && !hasOldTextOfFloats(index));
+    }
+
+    /// Whether the correction of the text of floats explains an index's entries. It is older than
+    /// records, and has not changed the rounded text that some clients choose.
+    private boolean hasOldTextOfFloats(IndexDescriptor index) {
+        return !IndexRecords.isRecorded(index)
+                && session.withSetting(
+                                "extra_float_digits",
+                                "0",
+                                () -> StoredRows.compare(index, table, session))
+                        == IndexComparison.DIFFERING_ROW;
+    }
+
+    /// Describes why the job must not rebuild an outdated index; null if it may.
+    @Nullable String obstacleTo(IndexDescriptor index) {
+        if (isUnsafeToRebuild(index)) {
+            return Remedies.ofApplicationIndex(table, index);
+        }
         if (!index.isDistinct()) {
             return null;
         }
         Remedies remedies = new Remedies(table, session);
-        return hasDuplicates(index, ColumnDescriptor::isHidden, remedies)
-                ? remedies.ofDuplicates(index)
-                : null;
+        Query query =
+                (Query)
+                        Parser.parseStatement(
+                                remedies.duplicatesIn(index, sql -> "(" + sql + ")") + " LIMIT 1");
+        return session.firstRow(table.oid(), query) == null ? null : remedies.ofDuplicates(index);
     }
 
-    /// @param isComputed chooses the columns whose expressions count instead of their stored values
-    private boolean hasDuplicates(
-            IndexDescriptor index, Predicate<ColumnDescriptor> isComputed, Remedies remedies) {
-        UniqueKeySql key = UniqueKeySql.of(table, index, isComputed, remedies::storedValueOf);
-        Query query = (Query) Parser.parseStatement(key.duplicatesIn(remedies.rows()) + " LIMIT 1");
-        return session.firstRow(table.oid(), query) != null;
-    }
-
-    /// Describes a stored column that differs, after the duplicates that its update would fail on.
-    private List<String> remediesOf(ColumnDescriptor column, Remedies remedies) {
-        List<String> found = new ArrayList<>();
-        for (IndexDescriptor index : table.indexes()) {
-            if (index.isDistinct() && index.columnIds().contains(column.id())) {
-                try {
-                    if (hasDuplicates(index, ColumnDescriptor::isGenerated, remedies)) {
-                        found.add(remedies.ofRecomputedDuplicates(index));
-                    }
-                } catch (QuorateException error) {
-                    skip("index " + Identifiers.quote(index.name()), error);
-                }
-            }
-        }
-        found.add(remedies.ofColumn(column));
-        return found;
-    }
-
-    /// Describes each stored column, check and partition bound that some row no longer fits.
+    /// Describes each stored column, check and partition bound that a corrected built-in has made
+    /// unfit for some row.
     List<String> rowProblems() {
         List<String> problems = new ArrayList<>();
-        if (!table.isPartitioned()) {
-            scan(table, ownRules(), problems);
-            return problems;
-        }
-        Schema schema = session.changes().known();
-        for (TableDescriptor partition : Hierarchy.withPartitions(table, schema)) {
-            if (!partition.isPartitioned() && hasRowRules(table)) {
-                scan(partition, boundsOf(partition, schema), problems);
-            }
-        }
-        return problems;
-    }
-
-    private List<Watched> ownRules() {
-        Remedies remedies = new Remedies(table, session);
-        List<Watched> rules = new ArrayList<>();
-        for (ColumnDescriptor column : table.visibleColumns()) {
-            if (column.isGenerated()) {
-                watch(
-                        "column " + Identifiers.quote(column.name()),
-                        () -> RowRule.ofColumn(table, column, session),
-                        () -> remediesOf(column, remedies),
-                        rules);
-            }
-        }
-        for (CheckDescriptor check : table.checks()) {
-            if (check.validated()) {
-                watch(
-                        "check " + Identifiers.quote(check.name()),
-                        () -> RowRule.ofCheck(table, check, session),
-                        () -> List.of(remedies.ofCheck(check)),
-                        rules);
-            }
-        }
-        return rules;
-    }
-
-    private List<Watched> boundsOf(TableDescriptor partition, Schema schema) {
-        List<String> keys = new ArrayList<>();
-        for (TableDescriptor above : Hierarchy.lineage(partition, schema)) {
-            Inheritance.Key key = above.inheritance().key();
-            keys.addAll(key == null ? List.of() : key.keys());
-        }
-        List<Watched> rules = new ArrayList<>();
-        watch(
-                "partition " + Identifiers.quote(partition.name()),
-                () -> RowRule.ofBounds(partition, keys, session),
-                () -> List.of(new Remedies(partition, session).ofBounds()),
-                rules);
-        return rules;
-    }
-
-    private void watch(
-            String name,
-            Supplier<RowRule> binding,
-            Supplier<List<String>> remedies,
-            List<Watched> rules) {
-        try {
-            RowRule rule = binding.get();
-            if (rule.needsCheck()) {
-                rules.add(
-                        new Watched(
-                                name,
-                                rule,
-                                session.conversion(rule.table(), rule.reduced(), Map.of()),
-                                remedies));
-            }
-        } catch (QuorateException error) {
-            skip(name, error);
-        }
-    }
-
-    /// Reads the columns that the rules use, until each rule is decided or the rows end.
-    private void scan(TableDescriptor source, List<Watched> rules, List<String> problems) {
-        if (rules.isEmpty()) {
-            return;
-        }
-        BitSet used = new BitSet();
-        for (Watched each : rules) {
-            each.rule().expressions().forEach(expression -> used.or(Exprs.slots(expression)));
-            List<ColumnDescriptor> columns = each.rule().reduced().columns();
-            for (int i = 0; i < columns.size(); i++) {
-                used.set(i, used.get(i) || columns.get(i).isGenerated());
-            }
-        }
-        int[] positions = used.stream().filter(at -> at < source.visibleColumns().size()).toArray();
-        List<String> names = new ArrayList<>();
-        for (int position : positions) {
-            names.add(source.columns().get(position).name());
-        }
-        try (Execution rows =
-                session.rows(Statements.selectColumns(names, Relations.ownRows(source, null)))) {
-            @Nullable Object[] values;
-            while (!rules.isEmpty() && (values = rows.next()) != null) {
-                Cancellation.step();
-                @Nullable Object[] row = new Object[source.columns().size()];
-                for (int i = 0; i < positions.length; i++) {
-                    row[positions[i]] = values[i];
+        List<Computation> all = ofRows(table);
+        // The bounds of a partition are validated together, with those of all tables above it.
+        for (TableDescriptor holder : Hierarchy.withPartitions(table, schema)) {
+            if (!holder.isPartitioned()) {
+                for (Computation each : all) {
+                    if (hasProblem(each, holder)) {
+                        problems.add(new Remedies(holder, session).ofRows(each));
+                    }
                 }
-                rules.removeIf(each -> isDecidedBy(row, each, problems));
             }
         }
+        return problems.stream().distinct().toList();
     }
 
-    private boolean isDecidedBy(@Nullable Object[] row, Watched watched, List<String> problems) {
-        RowRule rule = watched.rule();
+    private boolean hasProblem(Computation computation, TableDescriptor holder) {
+        String name =
+                switch (computation.kind()) {
+                    case PARTITION_KEY -> "partition " + Identifiers.quote(holder.name());
+                    case CHECK, DOMAIN_CHECK -> "check " + Identifiers.quote(computation.name());
+                    case INDEX, GENERATED_COLUMN ->
+                            "column " + Identifiers.quote(computation.name());
+                };
+        return unlessFailing(
+                name,
+                () -> {
+                    if (!canHaveChanged(bound(computation)) || fits(computation, holder)) {
+                        return false;
+                    }
+                    List<Computation> causes =
+                            computation.kind() == Kind.PARTITION_KEY
+                                    ? Computation.in(holder, schema).stream()
+                                            .filter(each -> each.kind() == Kind.PARTITION_KEY)
+                                            .toList()
+                                    : List.of(computation);
+                    if (causes.stream().noneMatch(this::dependsOnApplication)) {
+                        return true;
+                    }
+                    warn(name, "its results depend on a function or a setting of the application");
+                    return false;
+                });
+    }
+
+    private boolean fits(Computation computation, TableDescriptor holder) {
+        if (computation.kind() == Kind.GENERATED_COLUMN) {
+            return !StoredRows.differ(Set.of(computation.name()), holder, session);
+        }
         try {
-            if (rule.computedValues(watched.evaluation().apply(row))
-                    .equals(rule.computedValues(row))) {
-                return false;
-            }
+            StoredRows.validate(computation, holder, session);
+            return true;
         } catch (QuorateException error) {
             if (error.code() != ErrorCode.CHECK_VIOLATION) {
-                skip(watched.name(), error);
-                return true;
+                throw error;
             }
-        }
-        if (isConclusive(watched.name(), rule, row)) {
-            watched.remedies().get().stream()
-                    .filter(each -> !problems.contains(each))
-                    .forEach(problems::add);
-        }
-        return true;
-    }
-
-    private boolean isConclusive(String name, RowRule rule, @Nullable Object[] differingRow) {
-        if (rule.dependsOnSession(differingRow, session)) {
-            warn(name, "its function depends on the session or the clock");
             return false;
         }
-        return true;
     }
 
-    /// Warns of a rule whose expression fails. Throws any other error.
-    private void skip(String name, QuorateException error) {
-        if (!RowRule.isAboutExpression(error)) {
-            throw error;
+    private boolean dependsOnApplication(IndexDescriptor index) {
+        return Computation.ofIndex(index, table).stream().anyMatch(this::dependsOnApplication);
+    }
+
+    /// Whether a user's function or a setting, other than the digits of floats, is involved.
+    private boolean dependsOnApplication(Computation computation) {
+        if (DependencyClosure.of(computation, schema).hasRoutine()) {
+            return true;
         }
-        // The message may quote a row, which an event must not.
-        warn(name, "its expression fails with SQLSTATE " + error.code().sqlState());
+        Expr expression = bound(computation);
+        return !Exprs.isImmutable(expression) || OutdatedIndexes.printsBytes(expression);
+    }
+
+    private boolean printsFloat(IndexDescriptor index) {
+        return expressionsOf(index).stream().anyMatch(OutdatedIndexes::printsFloat);
+    }
+
+    private List<Expr> expressionsOf(IndexDescriptor index) {
+        return Computation.ofIndex(index, table).stream().map(this::bound).toList();
+    }
+
+    private Expr bound(Computation computation) {
+        return session.definitions().bindKey(computation.sql(), table).value();
+    }
+
+    /// Whether a corrected built-in can have changed a result. Comparisons of stored values cannot,
+    /// and an expression that is not immutable never promised a result.
+    private static boolean canHaveChanged(Expr expression) {
+        return Exprs.isImmutable(expression) && Exprs.any(expression, ComputedDataCheck::computes);
+    }
+
+    private static boolean computes(Expr expr) {
+        if (expr instanceof Expr.Cast cast) {
+            TypeKind from = cast.operand().type().kind();
+            boolean keepsText =
+                    cast.type().kind() == TypeKind.TEXT
+                            && (from == TypeKind.VARCHAR || from == TypeKind.BPCHAR);
+            return !keepsText && !Exprs.isRowless(cast);
+        }
+        return Exprs.callees(expr).stream().anyMatch(callee -> !isComparison(callee));
+    }
+
+    private static boolean isComparison(Callee callee) {
+        return !callee.isUserDefined()
+                && callee.operator() != null
+                && COMPARISONS.contains(callee.operator().symbol());
+    }
+
+    /// Returns the result of a test. Warns and returns false if a stored expression fails in it.
+    private boolean unlessFailing(String name, BooleanSupplier test) {
+        try {
+            return test.getAsBoolean();
+        } catch (QuorateException error) {
+            if (!Recomputation.blamesDefinition(error)) {
+                throw error;
+            }
+            // The message may quote a row, which an event must not.
+            warn(name, "its expression fails with SQLSTATE " + error.code().sqlState());
+            return false;
+        }
     }
 
     private void warn(String name, String reason) {

@@ -41,7 +41,8 @@ public final class ComputedDataUpgrade implements JobSource {
     private final Env env;
     private final SchemaManager schemas;
     private final UpgradeSessions sessions;
-    private final TableSelection unfinished = new TableSelection(TableRecomputation::isNeeded);
+    private final TableSelection unfinished =
+            new TableSelection(table -> TableRecomputation.isNeeded(table, Integer.MAX_VALUE));
 
     /// By the table's oid. Owned by the scheduler's thread.
     private final Map<Long, Schedule> schedules = new TreeMap<>();
@@ -111,6 +112,9 @@ public final class ComputedDataUpgrade implements JobSource {
         schedules.keySet().removeIf(oid -> current(oid, catalog) == null);
         List<Map.Entry<Long, Schedule>> due = new ArrayList<>();
         for (TableDescriptor table : unfinished.in(catalog)) {
+            if (!TableRecomputation.isNeeded(table, env.clusterVersion())) {
+                continue;
+            }
             Schedule schedule =
                     schedules.computeIfAbsent(table.oid(), _ -> new Schedule(table, now));
             if (schedule.isDue(table, now)) {
@@ -127,9 +131,11 @@ public final class ComputedDataUpgrade implements JobSource {
     }
 
     /// Returns a table if the upgrade has work in it, and null otherwise.
-    private static @Nullable TableDescriptor current(long oid, Catalog catalog) {
+    private @Nullable TableDescriptor current(long oid, Catalog catalog) {
         TableDescriptor table = catalog.table(oid);
-        return table != null && TableRecomputation.isNeeded(table) ? table : null;
+        return table != null && TableRecomputation.isNeeded(table, env.clusterVersion())
+                ? table
+                : null;
     }
 
     private void run(long oid, Schedule schedule) {

@@ -1,19 +1,25 @@
 package io.quorate.sql.ddl.legacy;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.dependency.Computation;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.table.UpgradeFindings;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/// Describes what no longer fits in a table, with the statements that mend it. A description
-/// quotes no row. Its statements stand between backticks, and work under any search path.
+/// Describes what no longer fits in a table, with the statements that list or mend it. A description
+/// quotes no row. Its statements stand between backticks, work under any search path, and delete no row.
 final class Remedies {
     private final TableDescriptor table;
     private final DdlSession session;
@@ -26,92 +32,118 @@ final class Remedies {
     }
 
     String ofDuplicates(IndexDescriptor index) {
-        return ofDuplicates(
-                index,
-                UniqueKeySql.of(table, index, ColumnDescriptor::isHidden, this::valueOf),
-                "so it cannot be rebuilt");
-    }
-
-    String ofRecomputedDuplicates(IndexDescriptor index) {
-        return ofDuplicates(
-                index,
-                UniqueKeySql.of(table, index, ColumnDescriptor::isGenerated, this::valueOf),
-                "so its stored column cannot be updated");
-    }
-
-    private String ofDuplicates(IndexDescriptor index, UniqueKeySql key, String consequence) {
-        String deletion =
-                "DELETE FROM %1$s WHERE ctid IN (SELECT id FROM (SELECT ctid, row_number() OVER (PARTITION BY %2$s) FROM %1$s WHERE %3$s) AS copies (id, n) WHERE n > 1)"
-                        .formatted(rows(), String.join(", ", key.values()), key.condition());
         String remedy =
                 table.query() == null
-                        ? "Correct those rows, or keep only one of each key with `%s`"
-                                .formatted(deletion)
+                        ? "Correct those rows"
                         : "Correct their source, and run `REFRESH MATERIALIZED VIEW %s`"
                                 .formatted(nameOf(table));
-        return "unique index %s has admitted duplicates, %s. List them with `%s`. %s"
-                .formatted(nameOf(index), consequence, key.duplicatesIn(rows()), remedy);
+        return "unique index %s has admitted duplicates, so it cannot be rebuilt. List them with `%s`. %s"
+                .formatted(nameOf(table, index), duplicatesIn(index, this::shown), remedy);
+    }
+
+    /// Returns the query for the keys of a unique index that several rows have.
+    ///
+    /// @param printer prints a stored expression
+    String duplicatesIn(IndexDescriptor index, UnaryOperator<String> printer) {
+        List<String> values = index.columnIds().stream().map(id -> valueOf(id, printer)).toList();
+        List<String> conditions = new ArrayList<>();
+        if (index.isPartial()) {
+            conditions.add(valueOf(index.predicateId(), printer));
+        }
+        if (!index.nullsNotDistinct()) {
+            conditions.add("num_nulls(" + String.join(", ", values) + ") = 0");
+        }
+        return "SELECT %s, count(*) FROM %s WHERE %s GROUP BY %s HAVING count(*) > 1"
+                .formatted(
+                        String.join(", ", values),
+                        rows(),
+                        conditions.isEmpty() ? "true" : String.join(" AND ", conditions),
+                        IntStream.rangeClosed(1, values.size())
+                                .mapToObj(Integer::toString)
+                                .collect(Collectors.joining(", ")));
     }
 
     static String ofFailedRebuild(TableDescriptor table, IndexDescriptor index, String sqlState) {
         return "index %1$s is outdated, and its rebuild has failed with SQLSTATE %2$s. Run `REINDEX INDEX %1$s`, and correct what that reports"
-                .formatted(Identifiers.quote(List.of(table.schema(), index.name())), sqlState);
+                .formatted(nameOf(table, index), sqlState);
     }
 
     static String ofUntrustedIndex(TableDescriptor table, IndexDescriptor index) {
-        return "index %1$s is outdated, and runs code of other roles as its table's owner. If you trust that code, run `REINDEX INDEX %1$s`"
-                .formatted(Identifiers.quote(List.of(table.schema(), index.name())));
+        return "index %1$s is outdated, and runs code of other roles as its table's owner. If you trust that code, run `REINDEX INDEX %1$s` with the application's settings"
+                .formatted(nameOf(table, index));
     }
 
     static String ofBusyIndex(TableDescriptor table, IndexDescriptor index) {
         return "index %1$s is outdated, and its rebuild waits for a quieter time. To rebuild it now, run `REINDEX INDEX %1$s`"
-                .formatted(Identifiers.quote(List.of(table.schema(), index.name())));
+                .formatted(nameOf(table, index));
     }
 
-    String ofColumn(ColumnDescriptor column) {
-        return "stored column %1$s of table %2$s differs from its expression. Run `UPDATE %3$s SET %1$s = DEFAULT WHERE %1$s::text IS DISTINCT FROM %4$s::text`, and remove any duplicate that it reports"
-                .formatted(
-                        Identifiers.quote(column.name()), nameOf(table), rows(), valueOf(column));
+    static String ofApplicationIndex(TableDescriptor table, IndexDescriptor index) {
+        return "index %1$s is outdated, and depends on a function or a setting of the application. Run `REINDEX INDEX %1$s` with the application's settings"
+                .formatted(nameOf(table, index));
     }
 
-    String ofCheck(CheckDescriptor check) {
-        TableDescriptor definer = table;
-        for (TableDescriptor above : Hierarchy.ancestors(table, session.changes().known())) {
-            if (Hierarchy.inheritableChecks(above).stream()
-                    .anyMatch(each -> each.name().equals(check.name()))) {
-                definer = above;
-            }
-        }
-        return "rows of table %1$s violate its check %2$s. List them with `SELECT * FROM %3$s WHERE NOT %4$s`. Correct them with UPDATE, or give up the check with `ALTER TABLE %5$s DROP CONSTRAINT %2$s`"
+    static String ofUnprovenIndex(TableDescriptor table, IndexDescriptor index) {
+        return ofDoubt("differs from what default settings give, and stays as it is", table, index);
+    }
+
+    static String ofEarlierRebuild(TableDescriptor table, IndexDescriptor index) {
+        return ofDoubt(
+                "may have been rebuilt under default settings by the upgrade to 0.6.0",
+                table,
+                index);
+    }
+
+    private static String ofDoubt(String doubt, TableDescriptor table, IndexDescriptor index) {
+        return "index %1$s %2$s. With the application's settings, run `ADMIN CHECK TABLE %3$s`, and if that reports the index, `REINDEX INDEX %1$s`"
+                .formatted(nameOf(table, index), doubt, nameOf(table));
+    }
+
+    /// Describes a computation that some row of the table does not fit.
+    String ofRows(Computation computation) {
+        String finding =
+                switch (computation.kind()) {
+                    case GENERATED_COLUMN -> ofColumn(computation);
+                    case CHECK -> ofCheck(computation);
+                    case PARTITION_KEY -> ofBounds();
+                    case INDEX, DOMAIN_CHECK -> throw Check.unreachable("it is not about rows");
+                };
+        return "%s. To keep the rows as they are, run `ALTER TABLE %s %s`"
                 .formatted(
+                        finding,
+                        nameOf((TableDescriptor) computation.definer()),
+                        UpgradeFindings.DISMISSAL);
+    }
+
+    private String ofColumn(Computation computation) {
+        ColumnDescriptor column = Check.present(table.column(computation.name()), "it is computed");
+        return "stored column %1$s of table %2$s differs from its expression. If you want to overwrite its values, run `UPDATE %3$s SET %1$s = DEFAULT WHERE %1$s::text IS DISTINCT FROM %4$s::%5$s::text`"
+                .formatted(
+                        Identifiers.quote(column.name()),
                         nameOf(table),
-                        Identifiers.quote(check.name()),
                         rows(),
-                        shown(check.expressionSql()),
-                        nameOf(definer));
+                        shown(computation.sql()),
+                        AstPrinter.type(definitions.typeName(column.type())));
     }
 
-    String ofBounds() {
-        return "partition %1$s holds rows outside its bounds. List them with `ADMIN CHECK TABLE %1$s`. Delete them from the partition, and insert them into %2$s"
+    private String ofCheck(Computation check) {
+        return "rows of table %s violate its check %s. List them with `SELECT * FROM %s WHERE NOT %s`, and correct them with UPDATE"
+                .formatted(
+                        nameOf(table), Identifiers.quote(check.name()), rows(), shown(check.sql()));
+    }
+
+    private String ofBounds() {
+        return "partition %1$s holds rows outside its bounds. List them with `ADMIN CHECK TABLE %1$s`. An UPDATE of their key columns through %2$s moves them"
                 .formatted(
                         nameOf(table),
                         nameOf(Hierarchy.lineage(table, session.changes().known()).getLast()));
     }
 
-    /// Prints what a computed column would hold now.
-    private String valueOf(ColumnDescriptor column) {
-        return asValueOf(column, shown(Objects.requireNonNull(column.defaultSql())));
-    }
-
-    /// As [#valueOf], for a query of the system, which finds a user's function only by its stored name.
-    String storedValueOf(ColumnDescriptor column) {
-        return asValueOf(column, "(" + column.defaultSql() + ")");
-    }
-
-    private String asValueOf(ColumnDescriptor column, String expression) {
+    private String valueOf(int columnId, UnaryOperator<String> printer) {
+        ColumnDescriptor column = table.columns().get(table.positionOf(columnId));
         return column.isHidden()
-                ? expression
-                : expression + "::" + AstPrinter.type(definitions.typeName(column.type()));
+                ? printer.apply(Objects.requireNonNull(column.defaultSql()))
+                : Identifiers.quote(column.name());
     }
 
     private String shown(String storedSql) {
@@ -119,11 +151,11 @@ final class Remedies {
     }
 
     /// Returns the table as the source of its own rows.
-    String rows() {
+    private String rows() {
         return (table.partitioning() == null ? "ONLY " : "") + nameOf(table);
     }
 
-    private String nameOf(IndexDescriptor index) {
+    static String nameOf(TableDescriptor table, IndexDescriptor index) {
         return Identifiers.quote(List.of(table.schema(), index.name()));
     }
 

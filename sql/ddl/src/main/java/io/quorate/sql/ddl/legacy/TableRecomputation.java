@@ -16,8 +16,8 @@ import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.schema.SchemaManager;
-import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.row.IndexRecords;
+import io.quorate.sql.stored.EarlierRebuilds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -27,12 +27,13 @@ import java.util.stream.Stream;
 ///
 /// 1. It compares each older index that has an expression or a predicate with the rows. Those that
 ///    differ are listed as outdated in the table's [ComputedData], which keeps queries off them.
-/// 2. It rebuilds the outdated indexes. A rebuild gives an index new keys, which ends its listing.
+/// 2. It rebuilds the outdated indexes whose keys built-ins alone decide. A rebuild gives an index
+///    new keys, which ends its listing.
 /// 3. It checks stored columns, checks and partition bounds.
 /// 4. It stores what only a user can mend as the table's problems.
 ///
-/// A result is stored only if the table still has the version that was examined. A concurrent
-/// schema change may overwrite a result, which only repeats the work.
+/// A result is stored only if the table still has the version and the record that were examined.
+/// A concurrent schema change may overwrite a result, which only repeats the work.
 final class TableRecomputation {
     private final SchemaManager schemas;
     private final UpgradeSessions sessions;
@@ -60,8 +61,9 @@ final class TableRecomputation {
     }
 
     /// Whether the upgrade has work in a table, judging by its descriptor alone.
-    static boolean isNeeded(TableDescriptor table) {
+    static boolean isNeeded(TableDescriptor table, int clusterVersion) {
         return !table.computed().problems().isEmpty()
+                || !EarlierRebuilds.in(table, clusterVersion).isEmpty()
                 || !unchecked(table).isEmpty()
                 || !outdated(table).isEmpty()
                 || hasUncheckedRows(table);
@@ -93,7 +95,7 @@ final class TableRecomputation {
 
     private static boolean hasUncheckedRows(TableDescriptor table) {
         return table.computed().rowsVersion() < LAST_CORRECTION
-                && ComputedDataCheck.hasRowRules(table);
+                && !ComputedDataCheck.ofRows(table).isEmpty();
     }
 
     Outcome run() {
@@ -102,6 +104,7 @@ final class TableRecomputation {
                 && !table.secondary().stream().allMatch(IndexDescriptor::isValid)) {
             return Outcome.BUSY;
         }
+        nameEarlierRebuilds();
         if (!unchecked(table).isEmpty()) {
             listOutdated();
         }
@@ -123,6 +126,18 @@ final class TableRecomputation {
         return outcome;
     }
 
+    private void nameEarlierRebuilds() {
+        int version = schemas.env().clusterVersion();
+        List<IndexDescriptor> rebuilt = EarlierRebuilds.in(table, version);
+        if (!rebuilt.isEmpty()) {
+            examine(
+                            "checking indexes",
+                            check -> rebuilt.stream().filter(check::isUnsafeToRebuild).toList())
+                    .forEach(index -> warnings.add(Remedies.ofEarlierRebuild(table, index)));
+            store(table.computed().withIndexesVersion(version));
+        }
+    }
+
     private void listOutdated() {
         List<IndexDescriptor> differing =
                 examine(
@@ -131,7 +146,7 @@ final class TableRecomputation {
         ComputedData before = table.computed();
         store(
                 new ComputedData(
-                        LAST_CORRECTION,
+                        schemas.env().clusterVersion(),
                         hasUncheckedRows(table) ? before.rowsVersion() : LAST_CORRECTION,
                         Stream.concat(outdated(table).stream(), differing.stream())
                                 .map(ComputedData.Entries::of)
@@ -150,12 +165,12 @@ final class TableRecomputation {
             return;
         }
         try {
-            List<String> duplicates =
+            List<String> obstacles =
                     examine(
                             "looking for duplicates",
-                            check -> Stream.ofNullable(check.duplicatesIn(index)).toList());
-            problems.addAll(duplicates);
-            if (duplicates.isEmpty()) {
+                            check -> Stream.ofNullable(check.obstacleTo(index)).toList());
+            problems.addAll(obstacles);
+            if (obstacles.isEmpty()) {
                 rebuild(index);
             }
         } catch (QuorateException error) {
@@ -199,7 +214,7 @@ final class TableRecomputation {
                 });
         String message =
                 "index %s differed from its table, and has been rebuilt"
-                        .formatted(Identifiers.quote(List.of(table.schema(), index.name())));
+                        .formatted(Remedies.nameOf(table, index));
         Events.info(schemas.env(), "upgrade", ComputedDataUpgrade.inDatabase(schema, message));
     }
 
@@ -240,7 +255,9 @@ final class TableRecomputation {
             schemas.inBackground(publisher ->
                     publisher.publish(change -> {
                         TableDescriptor now = change.working().table(table.oid());
-                        if (now == null || now.version() != table.version()) {
+                        if (now == null
+                                || now.version() != table.version()
+                                || !now.computed().equals(before)) {
                             throw SchemaPin.schemaChanged();
                         }
                         change.put(now.withComputed(computed));

@@ -59,7 +59,7 @@ public final class StoredRows {
     }
 
     /// Whether some row has another value in one of these generated columns than it would get now.
-    static boolean differ(Set<String> columns, TableDescriptor table, DdlSession session) {
+    public static boolean differ(Set<String> columns, TableDescriptor table, DdlSession session) {
         TableDescriptor reduced = reduced(table, columns).withInheritance(Inheritance.NONE);
         UnaryOperator<@Nullable Object[]> computation =
                 session.conversion(table, reduced, Map.of());
@@ -78,7 +78,8 @@ public final class StoredRows {
     }
 
     /// Throws 23514 if some row violates a check, or lies outside its partition's bounds.
-    static void validate(Computation computation, TableDescriptor table, DdlSession session) {
+    public static void validate(
+            Computation computation, TableDescriptor table, DdlSession session) {
         TableDescriptor reduced = reduced(table, Set.of());
         if (computation.kind() == Computation.Kind.CHECK) {
             reduced =
@@ -101,21 +102,24 @@ public final class StoredRows {
     /// An index of built-in functions alone is not read, because a rebuild cannot make it worse.
     private static boolean differs(
             IndexDescriptor index, TableDescriptor table, DdlSession session) {
-        if (Computation.ofIndex(index, table).stream()
-                .noneMatch(each ->
-                        Exprs.callsRoutine(
-                                session.definitions().bindKey(each.sql(), table).value()))) {
-            return false;
-        }
+        return Computation.ofIndex(index, table).stream()
+                        .anyMatch(each ->
+                                Exprs.callsRoutine(
+                                        session.definitions().bindKey(each.sql(), table).value()))
+                && compare(index, table, session) == IndexComparison.DIFFERING_ROW;
+    }
+
+    /// Compares an index with the entries that its rows give now. Evaluates no other index.
+    public static IndexComparison compare(
+            IndexDescriptor index, TableDescriptor table, DdlSession session) {
         TableDescriptor alone = table.withSecondary(List.of(index)).withoutUnusedColumns();
         SchemaTransaction changes = session.changes();
         return IndexComparison.of(
-                        alone,
-                        index,
-                        session.hiddenColumns(alone),
-                        changes.transaction().statement(),
-                        changes.known())
-                instanceof IndexComparison.DifferingRow;
+                alone,
+                index,
+                session.hiddenColumns(alone),
+                changes.transaction().statement(),
+                changes.known());
     }
 
     /// Returns the table without indexes and checks. It computes only the given columns, and leaves out

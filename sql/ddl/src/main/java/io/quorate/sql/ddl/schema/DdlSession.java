@@ -154,10 +154,6 @@ public interface DdlSession {
     /// Runs work with another value of a setting.
     <T> T withSetting(String name, String value, Supplier<T> work);
 
-    /// Runs work, and returns whether a function in it read a setting, the clock, the user or a
-    /// random number.
-    boolean readsSession(Runnable work);
-
     /// Sets the hidden columns of the table's rows, as in [#actAsOwnerOf].
     Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table);
 

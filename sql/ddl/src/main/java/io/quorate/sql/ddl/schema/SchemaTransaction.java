@@ -24,6 +24,7 @@ import io.quorate.sql.catalog.store.CatalogVersions;
 import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.internal.ClusterDefaults;
+import io.quorate.sql.stored.EarlierRebuilds;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
@@ -329,8 +330,11 @@ public final class SchemaTransaction {
         } else if (object instanceof DatabaseDescriptor database) {
             putDatabase(database);
         } else if (object instanceof TableDescriptor table) {
-            storageChanges.noteReplaced(overlay.working().table(table.oid()), table);
-            changeScopeOf(table, objects -> objects.with(table.withBlockedIn(0)));
+            TableDescriptor before = overlay.working().table(table.oid());
+            storageChanges.noteReplaced(before, table);
+            TableDescriptor next =
+                    EarlierRebuilds.exempt(before, table, manager.env().clusterVersion());
+            changeScopeOf(table, objects -> objects.with(next.withBlockedIn(0)));
         } else {
             if (object instanceof SequenceDescriptor sequence
                     && known().object(sequence.oid()) instanceof SequenceDescriptor before

@@ -85,6 +85,17 @@ public final class TableChanges {
                         session);
                 HashSharding.setOnTable(table, 0, session);
             }
+            case AlterAction.ResetStorage(List<Option> options, int position)
+                    when UpgradeFindings.isIn(options) -> {
+                apply(
+                        List.of(
+                                new AlterAction.ResetStorage(
+                                        UpgradeFindings.others(options), position)),
+                        table,
+                        original,
+                        session);
+                UpgradeFindings.dismiss(table, session.changes());
+            }
             case AlterAction.AddColumn add -> addColumn(add, table, session);
             case AlterAction.DropColumn drop -> dropColumn(drop, table, session);
             case AlterAction.AddConstraint add ->

@@ -50,9 +50,6 @@ public final class SessionRoutines {
     private final Function<RoutineDescriptor, Language> libraries;
     private final Map<Integer, List<Known>> known = new HashMap<>();
 
-    /// How often a function has read a setting, the clock, the user or a random number.
-    private long sessionReads;
-
     private static final class Known {
         final Signature signature;
         final TypedRoutine routine;
@@ -97,18 +94,6 @@ public final class SessionRoutines {
                         new SqlLanguage(),
                         RoutineDescriptor.PLPGSQL,
                         new PlPgSql());
-    }
-
-    /// Notes that a function's result depends on more than its arguments.
-    public void noteSessionRead() {
-        sessionReads++;
-    }
-
-    /// Runs work, and returns whether a function [read the session][#noteSessionRead] meanwhile.
-    public boolean readsSession(Runnable work) {
-        long before = sessionReads;
-        work.run();
-        return sessionReads != before;
     }
 
     /// Calls a function from an expression. A set is computed whole, and returned as an iterator.

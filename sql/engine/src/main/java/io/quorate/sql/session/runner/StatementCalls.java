@@ -188,7 +188,6 @@ record StatementCalls(
 
     @Override
     public long transactionMicros() {
-        functions.routines().noteSessionRead();
         return transactions().clock().transactionMicros();
     }
 
@@ -200,13 +199,11 @@ record StatementCalls(
 
     @Override
     public long statementMicros() {
-        functions.routines().noteSessionRead();
         return transactions().clock().statementMicros();
     }
 
     @Override
     public long clockMicros() {
-        functions.routines().noteSessionRead();
         return transactions().clock().nowMicros();
     }
 
@@ -218,7 +215,6 @@ record StatementCalls(
 
     @Override
     public @Nullable Long transactionId(boolean onlyWriting) {
-        functions.routines().noteSessionRead();
         if (transactions().active().readsPast()) {
             return onlyWriting ? null : transaction.start().value();
         }
@@ -261,7 +257,6 @@ record StatementCalls(
 
     @Override
     public RandomSource random() {
-        functions.routines().noteSessionRead();
         return functions.env().random();
     }
 
@@ -271,14 +266,12 @@ record StatementCalls(
         if (!settings.isSeeded(transactions().starter().isDelegate())) {
             return random().nextDouble();
         }
-        functions.routines().noteSessionRead();
         requireGateway();
         return settings.random().next();
     }
 
     @Override
     public @Nullable String setting(String name) {
-        functions.routines().noteSessionRead();
         if (!Settings.isCustom(name)
                 && !name.equals(Configuration.DEFAULT_SETTING)
                 && !SearchEffort.dependsOn(name)) {
@@ -300,20 +293,17 @@ record StatementCalls(
 
     @Override
     public String currentUser() {
-        functions.routines().noteSessionRead();
         return session().roles().currentUserName();
     }
 
     @Override
     public String sessionUser() {
-        functions.routines().noteSessionRead();
         requireGateway();
         return session().roles().sessionUserName();
     }
 
     @Override
     public List<String> searchPath(boolean implicit) {
-        functions.routines().noteSessionRead();
         requireGateway();
         List<String> path = new ArrayList<>(session().searchPath());
         if (!implicit) {

@@ -545,11 +545,6 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
-    public boolean readsSession(Runnable work) {
-        return routines.readsSession(work);
-    }
-
-    @Override
     public String setting(String name) {
         return session.settings().require(name);
     }

@@ -13,12 +13,32 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// The upgrade mends or names the data that a corrected built-in has outdated. The function `f`
-/// stands for that built-in: it is replaced before the upgrade.
+/// The upgrade mends or names the data that a corrected built-in has outdated. The text of floats
+/// under [#OLD_TEXT] stands for the results of an earlier release.
 final class OutdatedDataTest {
     private static final String FUNCTION =
             "CREATE OR REPLACE FUNCTION f(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN %s;END'";
-    private static final String CORRECTION = FUNCTION.formatted("n + 100");
+
+    /// Prints the `real` 1.125 as 1.1.
+    private static final String OLD_TEXT = "SET extra_float_digits = -4; ";
+
+    private static final String NEW_TEXT = "RESET extra_float_digits; ";
+    private static final String UNFIT_ROWS =
+            OLD_TEXT
+                    + """
+                    CREATE TABLE t (n real, "G" numeric(5, 1) GENERATED ALWAYS AS (length(n::text) / 3.0) STORED, \
+                      fitting numeric(5, 1) GENERATED ALWAYS AS (n / 3.0) STORED, \
+                      CONSTRAINT short CHECK (length(n::text) < 4), CONSTRAINT filled CHECK (length(n::text) > 0)); \
+                    INSERT INTO t VALUES (1.125), (2), (NULL); \
+                    CREATE TABLE p (n real) PARTITION BY RANGE (length(n::text)); CREATE TABLE high PARTITION OF p DEFAULT; \
+                    CREATE TABLE low PARTITION OF p FOR VALUES FROM (0) TO (4); INSERT INTO p VALUES (1.125), (60)\
+                    """;
+    private static final String HOURS =
+            """
+            CREATE FUNCTION hour_of(t timestamptz) RETURNS timestamptz IMMUTABLE LANGUAGE sql AS $$SELECT date_trunc('hour', t)$$; \
+            CREATE TABLE t (id int PRIMARY KEY, at timestamptz); CREATE UNIQUE INDEX by_hour ON t (hour_of(at)); \
+            INSERT INTO t VALUES (1, '2020-01-01 10:40'), (2, '2020-01-01 11:10'), (3, '2020-01-01 15:00')\
+            """;
     private static final String EVENTS =
             "SELECT message FROM quorate_internal.events WHERE kind = 'upgrade'";
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -34,33 +54,35 @@ final class OutdatedDataTest {
     void onlyIndexesThatDifferAreRebuiltAndNoTableIsReadTwice() {
         Connection client =
                 upgradedAfter(
-                        """
-                        CREATE EXTENSION btree_gin; CREATE EXTENSION btree_gist; \
-                        CREATE TABLE t (id int PRIMARY KEY, n int CHECK (n > 0), EXCLUDE USING gist (f(id) WITH =)); \
-                        INSERT INTO t SELECT g, g FROM generate_series(1, 40) g; ALTER TABLE t SPLIT AT (20); \
-                        CREATE UNIQUE INDEX "by f" ON t (f(n)); CREATE INDEX partial ON t (n) WHERE f(n) > 30; \
-                        CREATE INDEX inverted ON t USING gin (f(n)); CREATE INDEX fitting ON t ((n * 2)); \
-                        CREATE MATERIALIZED VIEW m AS TABLE t; CREATE INDEX of_view ON m (f(n)); \
-                        CREATE TABLE p (id int, n int) PARTITION BY HASH (id); CREATE INDEX ON p (f(n)); \
-                        CREATE TABLE part PARTITION OF p FOR VALUES WITH (MODULUS 1, REMAINDER 0); INSERT INTO p TABLE t; \
-                        CREATE ROLE keeper; ALTER TABLE t OWNER TO keeper, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; \
-                        """
-                                + CORRECTION);
+                        OLD_TEXT
+                                + """
+                                CREATE EXTENSION btree_gin; CREATE EXTENSION btree_gist; \
+                                CREATE TABLE t (id int, n real CHECK (n > 0)); ALTER TABLE t ADD PRIMARY KEY (id); \
+                                ALTER TABLE t ADD CONSTRAINT apart EXCLUDE USING gist ((n::text) WITH =); \
+                                INSERT INTO t SELECT g, g + 0.125 FROM generate_series(1, 40) g; ALTER TABLE t SPLIT AT (20); \
+                                CREATE UNIQUE INDEX "by text" ON t ((n::text)); CREATE INDEX partial ON t (n) WHERE n::text LIKE '%.125'; \
+                                CREATE INDEX inverted ON t USING gin ((n::text)); CREATE INDEX fitting ON t ((n * 2)); \
+                                CREATE MATERIALIZED VIEW m AS TABLE t; CREATE INDEX of_view ON m ((n::text)); \
+                                CREATE TABLE p (id int, n real) PARTITION BY HASH (id); CREATE INDEX ON p (md5(n::text)); \
+                                CREATE TABLE part PARTITION OF p FOR VALUES WITH (MODULUS 1, REMAINDER 0); INSERT INTO p TABLE t; \
+                                CREATE ROLE keeper; ALTER TABLE t OWNER TO keeper, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY\
+                                """);
         scenario.world.runFor(Duration.ofSeconds(20));
 
         client.run("ADMIN CHECK TABLE t; ADMIN CHECK TABLE m; ADMIN CHECK TABLE p");
         assertThat(client.query(EVENTS))
                 .contains(
-                        "public.\"by f\"",
+                        "public.\"by text\"",
                         "partial",
                         "inverted",
-                        "t_f_excl",
+                        "apart",
                         "of_view",
-                        "part_f_idx")
+                        "part_md5_idx")
                 .doesNotContain("fitting");
-        assertThat(client.query("EXPLAIN SELECT id FROM t WHERE f(n) = 107")).contains("by f");
-        assertThat(client.query("SELECT id FROM t WHERE f(n) = 107")).isEqualTo("7");
-        assertThat(client.query("INSERT INTO t VALUES (41, 7)")).isEqualTo("ERROR 23505");
+        String lookup = "SELECT id FROM t WHERE n::text = '7.125'";
+        assertThat(client.query("EXPLAIN " + lookup)).contains("Index");
+        assertThat(client.query(lookup)).isEqualTo("7");
+        assertThat(client.query("INSERT INTO t VALUES (41, 7.125)")).isEqualTo("ERROR 23505");
         assertThat(problems()).isEmpty();
 
         // A restart empties the list of jobs.
@@ -75,24 +97,26 @@ final class OutdatedDataTest {
         Connection client =
                 upgradedAfter(
                         """
-                        CREATE SCHEMA "my app"; CREATE TABLE "my app".t (owner int, n int); \
-                        CREATE UNIQUE INDEX u ON "my app".t (owner, f(n)) WHERE n < 9; \
-                        INSERT INTO "my app".t VALUES (1, 1), (1, 2), (NULL, 3), (NULL, 3), (1, 9), (1, 9); \
-                        %s; INSERT INTO "my app".t VALUES (1, 1)\
+                        %s CREATE SCHEMA "my app"; CREATE TABLE "my app".t (owner int, n real); \
+                        CREATE UNIQUE INDEX u ON "my app".t (owner, (n::text)) WHERE n < 9; \
+                        INSERT INTO "my app".t VALUES (1, 1.125), (1, 2.2345678), (NULL, 3), (NULL, 3), (1, 9), (1, 9); \
+                        %s INSERT INTO "my app".t VALUES (1, 1.125)\
                         """
-                                .formatted(CORRECTION));
+                                .formatted(OLD_TEXT, NEW_TEXT));
         List<String> statements = statementsOf(awaitProblems(1).getFirst());
         String lookup =
-                "SELECT count(*) FROM \"my app\".t WHERE owner = 1 AND f(n) = 101 AND n < 9";
+                "SELECT count(*) FROM \"my app\".t WHERE owner = 1 AND n::text = '1.125' AND n < 9";
 
         assertThat(client.query("SHOW NODES"))
                 .contains("in database quorate, unique index \"my app\".u has admitted duplicates");
         assertThat(client.query(lookup)).isEqualTo("2");
         assertThat(client.query("SELECT count(*) FROM \"my app\".t")).isEqualTo("7");
         assertThat(client.query("SET search_path = ''; " + statements.getFirst()))
-                .isEqualTo("1|101|2");
+                .isEqualTo("1|1.125|2");
 
-        client.run(statements.getLast() + "; RESET search_path");
+        assertThat(statements).hasSize(1);
+        client.run(
+                "DELETE FROM \"my app\".t WHERE n = 1.125; INSERT INTO \"my app\".t VALUES (1, 1.125)");
         awaitProblems(0);
         client.run("ADMIN CHECK TABLE \"my app\".t");
         assertThat(client.query("SELECT count(*) FROM \"my app\".t")).isEqualTo("6");
@@ -101,63 +125,164 @@ final class OutdatedDataTest {
 
     @Test
     void storedValuesThatNoLongerFitAreNamedAndStayUntilTheyAreMended() {
-        Connection client =
-                upgradedAfter(
-                        """
-                        CREATE TABLE t (n int, "G" numeric(5, 1) GENERATED ALWAYS AS (f(n) / 3.0) STORED, \
-                          fitting numeric(5, 1) GENERATED ALWAYS AS (n / 3.0) STORED, \
-                          CONSTRAINT small CHECK (f(n) < 102), CONSTRAINT positive CHECK (f(n) > 0)); \
-                        INSERT INTO t VALUES (1), (2), (NULL); \
-                        CREATE TABLE p (n int) PARTITION BY RANGE (f(n)); CREATE TABLE high PARTITION OF p DEFAULT; \
-                        CREATE TABLE low PARTITION OF p FOR VALUES FROM (0) TO (50); INSERT INTO p VALUES (1), (60); \
-                        """
-                                + CORRECTION);
+        Connection client = upgradedAfter(UNFIT_ROWS);
         List<String> problems = awaitProblems(3);
 
         assertThat(problems.get(0)).contains("stored column \"G\" of table public.t");
-        assertThat(problems.get(1)).contains("violate its check small");
+        assertThat(problems.get(1)).contains("violate its check short");
         assertThat(problems.get(2)).contains("partition public.low holds rows");
-        assertThat(client.query("SELECT sum(\"G\") FROM t")).isEqualTo("1.0");
-        assertThat(client.query(statementsOf(problems.get(1)).getFirst())).isEqualTo("2|0.7|0.7");
+        assertThat(client.query("SELECT sum(\"G\") FROM t")).isEqualTo("1.3");
+        assertThat(client.query(statementsOf(problems.get(1)).getFirst()))
+                .isEqualTo("1.125|1.0|0.4");
 
-        client.run(statementsOf(problems.get(1)).getLast());
-        statementsOf(problems.get(0)).forEach(client::run);
-        client.run("DELETE FROM low; INSERT INTO p VALUES (1)");
+        client.run("ALTER TABLE t DROP CONSTRAINT short");
+        client.run(statementsOf(problems.get(0)).getFirst());
+        client.run("UPDATE p SET n = n");
         awaitProblems(0);
         client.run("ADMIN CHECK TABLE t; ADMIN CHECK TABLE p");
-        assertThat(client.query("SELECT sum(\"G\") FROM t")).isEqualTo("67.7");
+        assertThat(client.query("SELECT sum(\"G\") FROM t")).isEqualTo("2.0");
     }
 
     @Test
-    void duplicatesBehindAStoredColumnAreRemovedBeforeItIsRecomputed() {
+    void findingsAboutRowsCanBeDismissed() {
+        Connection client = upgradedAfter(UNFIT_ROWS);
+        List<String> problems = awaitProblems(3);
+        client.run("CREATE ROLE other; SET ROLE other");
+        assertThat(client.query(statementsOf(problems.getFirst()).getLast()))
+                .isEqualTo("ERROR 42501");
+
+        client.run("RESET ROLE");
+        problems.forEach(problem -> client.run(statementsOf(problem).getLast()));
+        assertThat(problems()).isEmpty();
+        scenario.upgrade();
+        scenario.world.runFor(Duration.ofSeconds(20));
+        assertThat(problems()).isEmpty();
+        assertThat(connect(1).query("SELECT sum(\"G\"), (SELECT count(*) FROM low) FROM t"))
+                .isEqualTo("1.3|2");
+    }
+
+    @Test
+    void rowsUnderAReplacedFunctionAreNoProblem() {
         Connection client =
                 upgradedAfter(
                         """
-                        CREATE TYPE size AS ENUM ('any'); \
-                        CREATE TABLE t (n int, h numeric(5) GENERATED ALWAYS AS (f(n) / 2.0) STORED, \
-                          s size GENERATED ALWAYS AS ('any') STORED, UNIQUE (h, s), UNIQUE (h, n)); \
-                        INSERT INTO t VALUES (1), (3), (5); %s; INSERT INTO t VALUES (2), (4)\
+                        CREATE TABLE t (n int, vat int GENERATED ALWAYS AS (f(n)) STORED, CONSTRAINT small CHECK (f(n) < 9)); \
+                        CREATE TABLE p (n int) PARTITION BY RANGE (f(n)); CREATE TABLE low PARTITION OF p FOR VALUES FROM (0) TO (9); \
+                        INSERT INTO t VALUES (1); INSERT INTO p VALUES (1); \
                         """
-                                .formatted(CORRECTION));
-        List<String> problems = awaitProblems(2);
+                                + FUNCTION.formatted("n + 100"));
+        scenario.world.runFor(Duration.ofSeconds(20));
 
-        assertThat(problems.getFirst()).contains("unique index public.t_h_s_key");
-        problems.forEach(problem -> statementsOf(problem).forEach(client::run));
-        awaitProblems(0);
-        assertThat(client.query("SELECT h FROM t ORDER BY h")).isEqualTo("51 52 53");
+        assertThat(problems()).isEmpty();
+        assertThat(client.query(EVENTS)).contains("column vat", "check small", "partition low");
+        assertThat(client.query("SELECT vat FROM t")).isEqualTo("1");
     }
 
     @Test
     void aConflictUnderAnExclusionConstraintIsNamed() {
         Connection client =
                 upgradedAfter(
-                        "CREATE TABLE t (n int, EXCLUDE (f(n) WITH =)); INSERT INTO t VALUES (1), (2); "
-                                + FUNCTION.formatted("1"));
+                        OLD_TEXT
+                                + "CREATE TABLE t (id int, n real); ALTER TABLE t ADD EXCLUDE ((n::text) WITH =); INSERT INTO t VALUES (1, 1.125); "
+                                + NEW_TEXT
+                                + "INSERT INTO t VALUES (2, 1.125)");
         String problem = awaitProblems(1).getFirst();
 
         assertThat(client.query(statementsOf(problem).getFirst())).isEqualTo("ERROR 23P01");
-        client.run("DELETE FROM t WHERE n = 2; " + statementsOf(problem).getFirst());
+        client.run("DELETE FROM t WHERE id = 2; " + statementsOf(problem).getFirst());
         awaitProblems(0);
+    }
+
+    @Test
+    void indexesOfOtherSettingsKeepWorking() {
+        String settings = "SET TimeZone = 'Asia/Kolkata'; SET bytea_output = escape; ";
+        Connection client =
+                upgradedAfter(
+                        settings
+                                + HOURS
+                                + """
+                                ; CREATE TABLE b (k bytea); CREATE UNIQUE INDEX by_bytes ON b (md5(k::text)); INSERT INTO b VALUES ('a'); \
+                                SET TimeZone = 'UTC'; DELETE FROM t WHERE id = 3\
+                                """);
+        scenario.world.runFor(Duration.ofSeconds(20));
+
+        client.run(settings);
+        assertHoursWork(client);
+        assertThat(client.query("INSERT INTO b VALUES ('a')")).isEqualTo("ERROR 23505");
+        assertThat(problems()).isEmpty();
+        assertThat(client.query(EVENTS))
+                .contains("`REINDEX INDEX public.by_hour`", "`REINDEX INDEX public.by_bytes`")
+                .doesNotContain("rebuilt");
+    }
+
+    @Test
+    void anIndexOnRoundedFloatsIsOnlyNamed() {
+        String rounded = "SET extra_float_digits = 0; ";
+        Connection client =
+                upgradedAfter(
+                        rounded
+                                + "CREATE TABLE t (n real); CREATE UNIQUE INDEX ON t ((n::text)); INSERT INTO t VALUES (1.2345678)");
+        String problem = awaitProblems(1).getFirst();
+
+        assertThat(client.query(rounded + "INSERT INTO t TABLE t")).isEqualTo("ERROR 23505");
+        client.run(rounded + statementsOf(problem).getFirst());
+        awaitProblems(0);
+    }
+
+    @Test
+    void anIndexOnAFunctionThatASchemaChangeHasOutdatedIsOnlyNamed() {
+        Connection client = connect(2);
+        client.run(
+                """
+                CREATE TYPE pair AS (a int, b int); \
+                CREATE FUNCTION whole(p pair) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT p::text'; \
+                CREATE TABLE t (p pair); CREATE UNIQUE INDEX once ON t (whole(p)); \
+                INSERT INTO t VALUES ('(1,1)'), ('(1,2)'); ALTER TYPE pair DROP ATTRIBUTE b; DELETE FROM t\
+                """);
+        String problem = awaitProblems(1).getFirst();
+
+        assertThat(problem).contains("depends on a function or a setting");
+        client.run(statementsOf(problem).getFirst());
+        awaitProblems(0);
+    }
+
+    @Test
+    void indexesThatAnEarlierUpgradeMayHaveRebuiltAreNamedOnce() {
+        String kolkata = "SET TimeZone = 'Asia/Kolkata'; ";
+        scenario.startAs(new VersionRange(5, 6));
+        Connection old = connect(2);
+        old.run(
+                kolkata
+                        + HOURS
+                        + "; CREATE INDEX doubled ON t ((id * 2)); CREATE TABLE u (LIKE t)");
+        old.run("SET TimeZone = 'UTC'; DELETE FROM t WHERE id = 2; REINDEX INDEX by_hour");
+        Connection client = upgraded();
+        client.run("CREATE INDEX recent ON u (hour_of(at))");
+        scenario.world.runFor(Duration.ofSeconds(20));
+
+        String events = client.query(EVENTS + " AND message LIKE '%0.6.0%'");
+        assertThat(events).contains("by_hour").doesNotContain("doubled", "recent");
+        assertThat(problems()).isEmpty();
+        assertThat(
+                        client.query(
+                                "SELECT DISTINCT objid::regclass::text FROM pg_depend JOIN pg_index ON indexrelid = objid "
+                                        + "WHERE classid = 'pg_class'::regclass AND refclassid = 'pg_proc'::regclass ORDER BY 1"))
+                .isEqualTo("by_hour recent");
+        client.run(kolkata);
+        assertThat(client.query(statementsOf(events).getFirst())).isEqualTo("ERROR XX002");
+        client.run(statementsOf(events).getLast());
+        assertHoursWork(client);
+
+        scenario.world.runFor(Duration.ofMinutes(1));
+        assertThat(client.query(EVENTS + " AND message LIKE '%0.6.0%'")).isEqualTo(events);
+    }
+
+    private static void assertHoursWork(Connection client) {
+        String lookup = "SELECT id FROM t WHERE hour_of(at) = '2020-01-01 10:00'";
+        assertThat(client.query("EXPLAIN " + lookup)).contains("by_hour");
+        assertThat(client.query(lookup)).isEqualTo("1");
+        assertThat(client.query("INSERT INTO t VALUES (4, '2020-01-01 10:05')"))
+                .isEqualTo("ERROR 23505");
     }
 
     @Test
@@ -182,7 +307,7 @@ final class OutdatedDataTest {
         assertThat(client.query("SELECT h FROM t WHERE hour(at) = 9")).isEqualTo("9");
         assertThat(client.query(EVENTS))
                 .contains(
-                        "index by_hour of table public.t was not checked, because its function depends",
+                        "index public.by_hour differs from what default settings give",
                         "column h of",
                         "check t_at_check of",
                         "index failing of table public.t was not checked, because its expression fails with SQLSTATE 22012")
@@ -218,7 +343,7 @@ final class OutdatedDataTest {
     }
 
     @Test
-    void entriesThatClientsInDifferentZonesHaveLeftAreRemoved() {
+    void entriesThatClientsInDifferentZonesHaveLeftAreNamed() {
         Connection client =
                 upgradedAfter(
                         """
@@ -230,6 +355,9 @@ final class OutdatedDataTest {
                         """);
         scenario.world.runFor(Duration.ofSeconds(20));
 
+        statementsOf(client.query(EVENTS)).stream()
+                .filter(statement -> statement.startsWith("REINDEX"))
+                .forEach(client::run);
         assertThat(client.query("SELECT count(*) FROM t WHERE person > 0")).isEqualTo("3");
         assertThat(client.query("SELECT count(*) FROM p WHERE person > 0 AND id > 0"))
                 .isEqualTo("2");
@@ -256,9 +384,10 @@ final class OutdatedDataTest {
     void aRebuildWaitsForAnOpenWriterAndSurvivesTheLossOfItsNode() {
         Connection writer =
                 upgradedAfter(
-                        "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1); CREATE INDEX ON t (f(n)); "
-                                + CORRECTION);
-        String lookup = "SELECT id FROM t WHERE f(n) = 101";
+                        OLD_TEXT
+                                + "CREATE TABLE t (id int, n real); ALTER TABLE t ADD PRIMARY KEY (id); "
+                                + "INSERT INTO t VALUES (1, 1.125); CREATE INDEX by_text ON t ((n::text))");
+        String lookup = "SELECT id FROM t WHERE n::text = '1.125'";
         writer.run("BEGIN; INSERT INTO t VALUES (2, 2)");
         scenario.world.runFor(Duration.ofSeconds(20));
 
@@ -275,7 +404,7 @@ final class OutdatedDataTest {
         scenario.world.runFor(Duration.ofMinutes(1));
         Connection client = connect(1);
         client.run("ADMIN CHECK TABLE t");
-        assertThat(client.query("EXPLAIN " + lookup)).contains("t_f_idx");
+        assertThat(client.query("EXPLAIN " + lookup)).contains("by_text");
         assertThat(client.query("SELECT count(*) FROM pg_index WHERE indrelid = 't'::regclass"))
                 .isEqualTo("2");
         assertThat(problems()).isEmpty();
