@@ -81,6 +81,11 @@ final class AuthorityTrust implements X509TrustManager {
         if (anchors.isEmpty()) {
             throw new CertificateException("PKIX path building failed: " + reason);
         }
+        return ofAnchors(anchors);
+    }
+
+    /// Returns Java's validator, which ignores the dates and constraints of the anchors themselves.
+    static X509TrustManager ofAnchors(List<X509Certificate> anchors) throws CertificateException {
         try {
             KeyStore trusted = KeyStore.getInstance("JKS");
             trusted.load(null, null);

@@ -168,7 +168,8 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
         X509Certificate[] chain = chainIn(CERTIFICATE_FILE);
         PrivateKey key = PemFiles.key(directory.resolve(KEY_FILE), chain[0]);
         try {
-            NodeTrust trust = new NodeTrust(new AuthorityTrust(authorities));
+            // An authority of nodes that expires degrades the cluster, but must not stop it.
+            NodeTrust trust = new NodeTrust(AuthorityTrust.ofAnchors(authorities));
             trust.checkClientTrusted(chain, key.getAlgorithm());
             trust.checkServerTrusted(chain, "UNKNOWN");
             List<X509Certificate> ofClients =

@@ -1,7 +1,6 @@
 package io.quorate.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.sql.internal.login.ClientOrigin.Certificate;
 import java.io.IOException;
@@ -98,14 +97,18 @@ final class AuthorityTrustTest {
     }
 
     @Test
-    void aNodeCertificateOfAnExpiredAuthorityIsInvalid() throws Exception {
+    void aNodeStartsWithEveryAuthorityThatEarlierReleasesAccepted() throws Exception {
+        GeneralName shop = new GeneralName(new X500Name("O=shop"));
+        Issued limited = issue("CN=limited", null, VALID, authority(0), permits(shop));
         Issued expired = issue("CN=old", null, EXPIRED, authority(0));
-        Issued node = issue(NodeCertificates.COMMON_NAME, expired, VALID);
-        PemFiles.write(directory.resolve("ca.crt"), List.of(expired.certificate()));
-        PemFiles.write(directory.resolve("node.crt"), List.of(node.certificate()));
-        PemFiles.write(directory.resolve("node.key"), node.keys().getPrivate());
-        assertThatThrownBy(() -> new NodeCertificates(directory))
-                .hasMessageContaining("the authority CN=old is not valid now");
+        for (Issued authority : List.of(limited, expired)) {
+            Issued node = issue(NodeCertificates.COMMON_NAME, authority, VALID);
+            PemFiles.write(directory.resolve("ca.crt"), List.of(authority.certificate()));
+            PemFiles.write(directory.resolve("node.crt"), List.of(node.certificate()));
+            PemFiles.write(directory.resolve("node.key"), node.keys().getPrivate());
+            assertThat(new NodeCertificates(directory).expiry().isBefore(now))
+                    .isEqualTo(authority.equals(expired));
+        }
     }
 
     private boolean admits(List<Issued> file, Issued... chain) throws Exception {
