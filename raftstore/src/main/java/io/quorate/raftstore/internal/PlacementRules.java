@@ -24,6 +24,7 @@ public final class PlacementRules {
     private final PlacementRule cluster;
     private final NavigableMap<ByteSlice, PlacementRule> borders = new TreeMap<>();
     private final List<KeySpan> vacant;
+    private final List<KeySpan> claimed;
     private final List<PlacementRule> distinct;
 
     /// Of all groups, in key order.
@@ -38,6 +39,17 @@ public final class PlacementRules {
             PlacementRule cluster,
             Map<ByteSlice, PlacementRule> borders,
             List<KeySpan> vacant) {
+        this(colocations, cluster, borders, vacant, List.of());
+    }
+
+    /// @param claimed disjoint spans, in key order, of new storage whose writer may be waiting for its placement
+    public PlacementRules(
+            List<Colocation> colocations,
+            PlacementRule cluster,
+            Map<ByteSlice, PlacementRule> borders,
+            List<KeySpan> vacant,
+            List<KeySpan> claimed) {
+        this.claimed = List.copyOf(claimed);
         this.colocations = List.copyOf(colocations);
         this.cluster = cluster;
         this.vacant = List.copyOf(vacant);
@@ -65,7 +77,7 @@ public final class PlacementRules {
     public PlacementRules withLevels() {
         Map<ByteSlice, PlacementRule> changed = new TreeMap<>(borders);
         changed.replaceAll((_, rule) -> rule.withLevels());
-        return new PlacementRules(colocations, cluster.withLevels(), changed, vacant);
+        return new PlacementRules(colocations, cluster.withLevels(), changed, vacant, claimed);
     }
 
     public List<Colocation> colocations() {
@@ -167,12 +179,18 @@ public final class PlacementRules {
                 && (end == null || !keys.endsAfter(end));
     }
 
+    /// Whether any of these keys belongs to new storage that no table has yet.
+    public boolean isClaimed(KeySpan keys) {
+        return !overlapping(claimed, span -> span, keys).isEmpty();
+    }
+
     /// Whether other rules have the same content.
     public boolean areLike(PlacementRules other) {
         return colocations.equals(other.colocations)
                 && cluster.equals(other.cluster)
                 && borders.equals(other.borders)
-                && vacant.equals(other.vacant);
+                && vacant.equals(other.vacant)
+                && claimed.equals(other.claimed);
     }
 
     /// Whether any of these keys belongs to a co-location group.

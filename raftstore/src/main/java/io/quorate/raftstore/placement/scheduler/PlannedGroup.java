@@ -57,6 +57,9 @@ final class PlannedGroup {
 
     int wantedVoters;
 
+    /// Whether it is an empty region of new storage, whose writer waits until it is in its zones.
+    boolean isAwaited;
+
     /// The zones that are to hold and lead it, as far as that is possible in this round.
     PlacementRule rule = PlacementRule.DEFAULT;
 

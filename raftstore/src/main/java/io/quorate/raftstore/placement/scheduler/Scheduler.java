@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// number of groups.
 ///
 /// A replica moves in two steps. The new node becomes a learner; once it has caught up, which the leader checks, it
-/// replaces a voter in one joint change. So a group never has fewer voters because of a move. The second step is
+/// replaces a voter in one joint change. So a group that has data never has fewer voters because of a move. The second step is
 /// decided afresh, from what is reported then.
 ///
 /// In order of priority: finish moves, restore missing and dead voters, drain nodes, follow pins, bring together groups that
@@ -27,6 +27,7 @@ public final class Scheduler {
         Scheduler scheduler = new Scheduler(plan);
         scheduler.forEachIdle(scheduler::finishMove);
         scheduler.forEachIdle(scheduler::repair);
+        scheduler.forEachIdle(scheduler::leaveForAwayNodes);
         scheduler.forEachIdle(scheduler::improve);
         scheduler.forEachIdle(scheduler::followPin);
         boolean mayImprove = state.isComplete() && state.rules() != null;
@@ -105,6 +106,25 @@ public final class Scheduler {
             if (weakest != null && weakest.isLeaving() && !weakest.isLive) {
                 addVoter(group, weakest);
             }
+        }
+    }
+
+    /// Removes a voter outside the zones from an empty region of new storage, if its successor is away. The writer
+    /// then need not wait for that node, and [#repair] adds it when it returns. A majority of the wanted voters stays.
+    private void leaveForAwayNodes(PlannedGroup group) {
+        StoreTally outside = group.isAwaited ? group.weakestFollower(null) : null;
+        if (outside == null || group.distanceTo(outside) == 0) {
+            return;
+        }
+        List<StoreTally> successors =
+                plan.staying.stream()
+                        .filter(node -> !group.contains(node) && group.distanceTo(node) == 0)
+                        .toList();
+        long live = group.voters.stream().filter(node -> node != outside && node.isUsable).count();
+        if (successors.stream().allMatch(node -> node.isAway)
+                && group.voters.size() + successors.size() > group.wantedVoters
+                && 2 * live > group.wantedVoters) {
+            remove(group, outside);
         }
     }
 

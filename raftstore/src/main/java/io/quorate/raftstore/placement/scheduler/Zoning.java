@@ -80,6 +80,8 @@ final class Zoning {
         } else if (wanted.isConfined()
                 && plan.staying.stream().noneMatch(node -> wanted.admits(node.zone))) {
             confineToPresentZones(group, wanted.leaderZone());
+        } else {
+            group.isAwaited = keys != null && group.bytes == 0 && rules.isClaimed(keys);
         }
     }
 

@@ -76,7 +76,7 @@ public final class CatalogPlacement {
         PlacementRules plain =
                 rulesOf(
                         used.size() == 1 ? List.of() : storagesOf(databases, claims, confines),
-                        sparesOf(claims),
+                        claims,
                         used.stream().mapToInt(PlacementRule::replicas).max().orElseThrow(),
                         confines);
         rules = InheritedRules.hasZoneLevels(catalog) ? plain.withLevels() : plain;
@@ -115,7 +115,7 @@ public final class CatalogPlacement {
         storages.sort(Comparator.comparing(storage -> storage.keys().start()));
         List<Storage> claimed = new ArrayList<>();
         for (StorageClaim claim : claims) {
-            Storage storage = new Storage(Keys.ofStorage(claim.storage()), claim.rule());
+            Storage storage = storageOf(claim);
             if (claim.kind() == StorageClaim.Kind.EXACT
                     && PlacementRules.overlapping(storages, Storage::span, storage.span())
                             .isEmpty()) {
@@ -125,6 +125,10 @@ public final class CatalogPlacement {
         storages.addAll(claimed);
         storages.sort(Comparator.comparing(storage -> storage.keys().start()));
         return storages;
+    }
+
+    private static Storage storageOf(StorageClaim claim) {
+        return new Storage(Keys.ofStorage(claim.storage()), claim.rule());
     }
 
     /// Lists the disjoint ranges of the spare claims, in key order.
@@ -146,10 +150,11 @@ public final class CatalogPlacement {
 
     /// The catalog gets as many replicas as any table, because no table can be used without it.
     ///
-    /// @param spares give their rules to the keys between the storages
+    /// @param claims in key order. The spare ones give their rules to the keys between the storages
     /// @param confines whether the keys of no table may hold the dropped rows of a confined one
     private PlacementRules rulesOf(
-            List<Storage> storages, List<Storage> spares, int replicasMax, boolean confines) {
+            List<Storage> storages, List<StorageClaim> claims, int replicasMax, boolean confines) {
+        List<Storage> spares = sparesOf(claims);
         Map<ByteSlice, PlacementRule> borders = new TreeMap<>();
         List<KeySpan> vacant = new ArrayList<>();
         borders.put(ByteSlice.EMPTY, cluster.withReplicas(replicasMax));
@@ -172,7 +177,11 @@ public final class CatalogPlacement {
                         .toList(),
                 cluster,
                 borders,
-                confines ? vacant : List.of());
+                confines ? vacant : List.of(),
+                claims.stream()
+                        .filter(claim -> claim.kind() == StorageClaim.Kind.EXACT)
+                        .map(claim -> storageOf(claim).span())
+                        .toList());
     }
 
     private static void addGap(

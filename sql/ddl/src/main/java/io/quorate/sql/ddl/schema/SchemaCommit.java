@@ -63,6 +63,7 @@ public final class SchemaCommit {
             changes.locks().unblock();
             return;
         }
+        changes.loads().placeAfterRollback();
         InternalTransaction transaction = changes.transaction();
         StorageChanges storageChanges = changes.storageChanges();
         publisher.lockVersion();

@@ -39,6 +39,10 @@ public final class SchemaLoads {
     private final Map<Long, PlacementRule> placed = new HashMap<>();
 
     private Catalog beforeStatement;
+    private boolean hasClaimed;
+
+    /// Whether a rollback may have given claimed storage an earlier rule back.
+    private boolean mayHaveStaleClaims;
 
     SchemaLoads(
             SchemaManager manager,
@@ -112,6 +116,19 @@ public final class SchemaLoads {
         place(new NewStorage(overlay.base()).addChanges(beforeStatement, overlay.working()));
     }
 
+    void noteUndoneChanges() {
+        mayHaveStaleClaims = hasClaimed;
+    }
+
+    /// Places new storage again whose rule a rollback to a savepoint has changed. To be called
+    /// before a write and before the commit, because the rollback itself must not wait or fail.
+    public void placeAfterRollback() {
+        if (mayHaveStaleClaims) {
+            place(new NewStorage(overlay.base()).addChanges(overlay.base(), overlay.working()));
+            mayHaveStaleClaims = false;
+        }
+    }
+
     private void place(NewStorage storage) {
         SortedMap<Long, PlacementRule> rules = storage.rules();
         rules.entrySet()
@@ -123,6 +140,7 @@ public final class SchemaLoads {
             var _ = changes.transaction().start();
             // The primary key may be one of the catalog, whose region is outside the zones.
             changes.transaction().forbidAsyncCommit();
+            hasClaimed = true;
             placed.keySet().removeAll(rules.keySet());
             publisher.place(rules);
             placed.putAll(rules);

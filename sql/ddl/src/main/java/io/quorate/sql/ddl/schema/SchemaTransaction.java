@@ -260,6 +260,9 @@ public final class SchemaTransaction {
 
     /// Takes back the changes since a mark. Their blocks stay until a writer or the end lifts them.
     public void rollbackTo(Mark mark) {
+        if (overlay.mark() != mark.edits()) {
+            loads.noteUndoneChanges();
+        }
         locks.rollbackTo(mark.locks());
         overlay.rollbackTo(mark.edits());
         memory.force(overlay.bytes());

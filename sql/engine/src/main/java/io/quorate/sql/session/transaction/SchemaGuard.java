@@ -286,6 +286,10 @@ public final class SchemaGuard {
     }
 
     private boolean awaitWritable(List<TableDescriptor> reached) {
+        SchemaTransaction own = active.changes();
+        if (own != null && !reached.isEmpty()) {
+            own.loads().placeAfterRollback();
+        }
         if (!schemas.catalog().hasBlockedTables()) {
             return true;
         }

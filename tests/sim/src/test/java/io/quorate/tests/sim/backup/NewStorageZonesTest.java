@@ -131,16 +131,58 @@ final class NewStorageZonesTest {
     }
 
     @Test
-    void onlyMissingNodesOfTheZonesStopAStatement() {
+    void aRuleThatWasRolledBackToASavepointPlacesNoRows() {
+        try (ZoneWatch zones = new ZoneWatch(8)) {
+            String undone =
+                    "; SAVEPOINT s; ALTER TABLE %s SET (replica_zones = us); ROLLBACK TO s; ";
+            zones.run(
+                    "BEGIN; CREATE TABLE a (id int PRIMARY KEY, name text)"
+                            + EU
+                            + undone.formatted("a")
+                            + ("INSERT INTO a" + ROWS + "; COMMIT"));
+            zones.run(
+                    "BEGIN; CREATE TABLE b (id int, name text)"
+                            + EU
+                            + ("; INSERT INTO b" + ROWS)
+                            + undone.formatted("b")
+                            + "COMMIT");
+            zones.assertRowsAreInside();
+        }
+    }
+
+    @Test
+    void newStorageStaysInsideWhileANodeOfTheZonesIsDown() {
+        try (ZoneWatch zones = new ZoneWatch(9)) {
+            zones.run("CREATE TABLE a" + EU + "AS" + ROWS);
+            zones.kill(6);
+
+            zones.runApart("BEGIN; TRUNCATE a; INSERT INTO a" + ROWS + "; COMMIT");
+            zones.runApart("CREATE INDEX ON a (name)");
+            zones.assertRowsAreInside();
+
+            // The node gets its replicas when it returns, and then makes up for another.
+            zones.restart(6);
+            zones.pass(Duration.ofSeconds(20));
+            zones.kill(5);
+            assertThat(zones.run("SELECT count(*) FROM a")).containsExactly("40");
+            zones.assertRowsAreInside();
+        }
+    }
+
+    @Test
+    void onlyAMissingMajorityInTheZonesStopsAStatement() {
         try (ZoneWatch zones = new ZoneWatch(4)) {
             zones.kill(3);
             zones.run("CREATE TABLE a" + EU + "AS" + ROWS);
             zones.moveAway();
+            zones.restart(3);
+            zones.kill(5);
             zones.kill(6);
 
-            assertFails(
-                    zones, "SET statement_timeout = '2s'; TRUNCATE a", ErrorCode.QUERY_CANCELED);
-            assertFails(zones, "TRUNCATE a", ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE);
+            String create = "CREATE TABLE b" + EU + "AS" + ROWS;
+            assertFails(zones, "SET statement_timeout = '2s'; " + create, ErrorCode.QUERY_CANCELED);
+            assertFails(zones, create, ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE);
+            zones.restart(5);
             assertThat(zones.run("SELECT count(*) FROM a")).containsExactly("40");
             zones.assertRowsAreInside();
 

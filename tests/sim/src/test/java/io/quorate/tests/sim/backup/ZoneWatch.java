@@ -128,6 +128,11 @@ final class ZoneWatch implements AutoCloseable {
         pass(Duration.ofSeconds(5));
     }
 
+    void restart(int node) {
+        cluster.world.machine(new NodeId(node)).restart();
+        pass(Duration.ofSeconds(5));
+    }
+
     /// Lists the keys of the claims in the stored catalog.
     List<String> claims() {
         Cluster.Node first = nodes.node(Cluster.NODES.getFirst());
