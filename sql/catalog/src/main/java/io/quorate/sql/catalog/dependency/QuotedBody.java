@@ -112,8 +112,9 @@ final class QuotedBody {
         }
         boolean followsColumnName =
                 previous.isColumnName() && (token(start - 2).is("(") || token(start - 2).is(","));
+        boolean isDeclaredType = isInDeclarations && followsVariable(start);
         boolean mayBeType =
-                isInDeclarations
+                isDeclaredType
                         || followsColumnName
                         || previous.is("::")
                         || previous.is("as")
@@ -124,9 +125,17 @@ final class QuotedBody {
         } else if (next.is("(")) {
             used.addAll(named(CatalogKind.TYPE, qualifier, name));
         }
-        if (isInDeclarations || previous.is("from") || previous.is("join") || previous.is(",")) {
+        if (isDeclaredType || previous.is("from") || previous.is("join") || previous.is(",")) {
             read.addAll(named(CatalogKind.TABLE, qualifier, name));
         }
+    }
+
+    /// Whether a token of a DECLARE section is in the place of a variable's type.
+    private boolean followsVariable(int at) {
+        Token beforeVariable = token(at - 2);
+        return beforeVariable.is("declare")
+                || beforeVariable.is(";")
+                || token(at - 1).text().equals("constant");
     }
 
     private void addWordOfString(String word) {

@@ -93,8 +93,12 @@ public final class Staleness {
                     old == null || now == null
                             ? Set.of()
                             : DefinitionFingerprint.changesOf(old, before, now, after);
-            // A quoted body may name a type that was dropped, and now returns with other fields.
-            boolean isNewType = old == null && now instanceof TypeDescriptor.CompositeType;
+            // A quoted body may have meant another type by the name that this one has now.
+            boolean isNewType =
+                    now instanceof TypeDescriptor.CompositeType type
+                            && !(old instanceof TypeDescriptor former
+                                    && former.name().equals(type.name())
+                                    && former.schema().equals(type.schema()));
             boolean counts =
                     replacesRoutine
                             ? now instanceof RoutineDescriptor && !aspects.isEmpty()
