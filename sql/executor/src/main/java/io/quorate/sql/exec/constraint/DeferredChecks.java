@@ -315,8 +315,20 @@ public final class DeferredChecks {
         deferred = said;
     }
 
+    /// Whether a statement has to leave one of its checks to this queue.
     public boolean isDeferred(Pending check) {
+        return isConstraintDeferred(check) && !(refusesTriggers && mayRunStoredCode(check));
+    }
+
+    private boolean isConstraintDeferred(Pending check) {
         return isDeferred(check.constraintOid(), check.deferral());
+    }
+
+    /// The error of an exclusion constraint computes the index expressions of both rows.
+    private static boolean mayRunStoredCode(Pending check) {
+        return check instanceof ConstraintChecks.Distinct row
+                && row.index().isExclusion()
+                && row.table().generated().stream().anyMatch(PlanNode.GeneratedColumn::hidden);
     }
 
     boolean isDeferred(TriggerDescriptor trigger) {
@@ -333,7 +345,8 @@ public final class DeferredChecks {
         return refusesTriggers;
     }
 
-    /// While set, deferring a trigger fails with 42501.
+    /// While set, deferring a trigger fails with 42501, and a check that may run stored code is
+    /// not deferred.
     public void setRefusesTriggers(boolean refuses) {
         refusesTriggers = refuses;
     }
@@ -374,7 +387,7 @@ public final class DeferredChecks {
             BitSet due =
                     indexesOf(event ->
                             switch (event) {
-                                case Pending check -> isCommit || !isDeferred(check);
+                                case Pending check -> isCommit || !isConstraintDeferred(check);
                                 case Firing firing ->
                                         isCommit || !isDeferred(firing.call().trigger());
                                 case Removed _ -> false;
