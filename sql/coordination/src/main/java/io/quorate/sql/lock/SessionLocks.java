@@ -30,6 +30,7 @@ import java.util.SequencedMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -220,13 +221,13 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// Takes ALTER on several relations for the transaction, as [#lockAll] does.
     ///
     /// @param waitFor gives the state in which to wait for a relation, once the earlier ones are held
-    public void lockToAlter(List<LockTag> tags, Supplier<Claim.State> waitFor) {
+    public void lockToAlter(List<LockTag> tags, Function<LockTag, Claim.State> waitFor) {
         Map<LockTag, TableLockMode> modes = new LinkedHashMap<>();
         tags.forEach(tag -> modes.put(tag, TableLockMode.ALTER));
         for (Key key : tryInOrder(modes, Scope.TRANSACTION)) {
             boolean mayAwaitReaders =
                     hasTimedLocks() && readerWaitNanos.applyAsLong(key.mode()) > 0;
-            Claim.State state = mayAwaitReaders ? waitFor.get() : Claim.State.WAITING;
+            Claim.State state = mayAwaitReaders ? waitFor.apply(key.tag()) : Claim.State.WAITING;
             acquire(key.tag(), key.mode(), Scope.TRANSACTION, state);
         }
     }

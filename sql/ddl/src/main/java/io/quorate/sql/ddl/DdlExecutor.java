@@ -52,6 +52,7 @@ import io.quorate.sql.ddl.table.LikeClause;
 import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionKeys;
+import io.quorate.sql.ddl.table.RewritingActions;
 import io.quorate.sql.ddl.table.SequenceBuilder;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
@@ -343,7 +344,10 @@ public final class DdlExecutor {
 
         if (original instanceof TableDescriptor table
                 && statement.actions().stream().anyMatch(DdlExecutor::needsStrongestLock)) {
-            session.changes().lock(DdlLock.MAY_ALTER, table);
+            boolean mayReplace =
+                    statement.actions().stream()
+                            .anyMatch(action -> RewritingActions.mayRewrite(action, table));
+            session.changes().lock(mayReplace ? DdlLock.MAY_REPLACE : DdlLock.MAY_ALTER, table);
         }
         AlterPasses passes =
                 new AlterPasses(

@@ -81,7 +81,7 @@ final class Renames {
         SchemaTransaction changes = session.changes();
         refuseTaken(changes.known(), found.schema(), to);
 
-        changes.lock(DdlLock.ALTER, found);
+        changes.lock(DdlLock.REPLACE, found);
         refuseTaken(changes.known(), found.schema(), to);
         changes.put(TableChanges.current(changes, found).withName(to));
     }

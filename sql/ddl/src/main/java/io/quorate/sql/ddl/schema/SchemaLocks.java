@@ -88,6 +88,9 @@ public final class SchemaLocks {
 
     private boolean hasLostLock;
 
+    /// Whether the running statement outdates what others have read of its relations.
+    private boolean outdatesReads;
+
     public record Mark(int footprints, int takenOver) {}
 
     SchemaLocks(
@@ -116,8 +119,13 @@ public final class SchemaLocks {
 
     // Locks that a statement asks for.
 
+    void beginStatement() {
+        outdatesReads = false;
+    }
+
     /// Returns the tables that the transaction has taken over with this call.
     Set<Long> acquire(DdlLock kind, List<Long> relations) {
+        outdatesReads |= kind.outdatesReads() && !relations.isEmpty();
         if (kind.then() == DdlLock.Then.CHECK_DEFINITION) {
             lockCurrent(relations, kind.mode());
             return Set.of();
@@ -315,6 +323,7 @@ public final class SchemaLocks {
 
     /// Waits for the writing transactions that use these views, and keeps out new ones.
     private void lockViews(List<Long> views) {
+        outdatesReads |= !views.isEmpty();
         lock(
                 views.stream()
                         .filter(overlay.base().objects(temporary.database()).views()::containsKey)
@@ -332,17 +341,22 @@ public final class SchemaLocks {
         }
         List<LockTag> tags = tables.stream().map(LockTag::relation).toList();
         if (mode == TableLockMode.ALTER) {
-            locks.lockToAlter(tags, this::stateToAwaitReaders);
+            locks.lockToAlter(tags, this::waitFor);
         } else {
             locks.lockAll(tags, mode, Scope.TRANSACTION);
         }
     }
 
-    /// Chooses how to wait for the readers of a relation. Every change waits for them, even one that
-    /// keeps their reads valid: a later statement may outdate those, and a reader that has been
-    /// passed cannot write before the commit. Writers go on unless they may need a held lock next.
-    private Claim.State stateToAwaitReaders() {
-        return mayBlockWriters() ? Claim.State.AWAITING_ALL : Claim.State.AWAITING_READERS;
+    /// Chooses how to wait for the readers of a relation. A transaction that holds a table may
+    /// deadlock with a reader that goes on to write, and keeps that table's writers waiting. It
+    /// therefore waits only for readers that its change would otherwise fail.
+    private Claim.State waitFor(LockTag relation) {
+        if (!mayBlockWriters()) {
+            return Claim.State.AWAITING_READERS;
+        }
+        return outdatesReads || locks.holds(relation, TableLockMode.ROW_EXCLUSIVE)
+                ? Claim.State.AWAITING_ALL
+                : Claim.State.WAITING;
     }
 
     /// Whether the transaction may hold a lock on a committed relation, or on its rows, for which a

@@ -178,6 +178,7 @@ public final class SchemaTransaction {
         }
         Catalog before = catalog();
         locks.requireValid();
+        locks.beginStatement();
         loads.beginStatement();
         Mark mark = mark();
         boolean isDone = false;

@@ -194,10 +194,10 @@ class ReaderWaitsTest {
     }
 
     @Test
-    void aChangeThatWaitsForNoReaderCausesNoDeadlock() {
+    void aChangeThatHoldsATableAndKeepsReadsValidWaitsForNoReader() {
         for (String held : List.of("ALTER TABLE u ADD x int", "UPDATE u SET n = 2")) {
             reader.run("BEGIN; TABLE t");
-            migration.run("BEGIN; SET LOCAL ddl_read_wait = 0; " + held);
+            migration.run("BEGIN; " + held);
             migration.send("ALTER TABLE t ALTER n SET DEFAULT 1; DELETE FROM log; COMMIT");
             migration.endsWithin(Duration.ofSeconds(2));
             assertThat(atOnce(reader, "UPDATE t SET n = 1; UPDATE u SET n = 1; COMMIT"))

@@ -168,7 +168,7 @@ enum Difference implements Explanation {
     },
 
     /// A schema change and a query do not wait for each other if the query's transaction cannot write, or if PostgreSQL
-    /// deadlocks.
+    /// deadlocks. Nor does a change that keeps the rows wait for a query once its transaction has written.
     /// A query with an older snapshot reads the rows that the change has replaced, where PostgreSQL finds none.
     /// In each case, a transaction that has read replaced rows must not commit a write.
     QUERY_BESIDE_DDL {
@@ -226,7 +226,8 @@ enum Difference implements Explanation {
 
     private static final Pattern REPLACES_ROWS =
             Pattern.compile("TRUNCATE|DROP TABLE|RENAME|DETACH| TYPE |VIEW|random");
-
+    private static final Pattern AWAITS_READERS =
+            Pattern.compile("TRUNCATE|DROP TABLE|RENAME TO|DETACH| TYPE |VIEW|PARTITION OF|random");
     private static final Pattern KEEPS_ROWS =
             Pattern.compile(" ADD |DROP (CONSTRAINT|INDEX|TRIGGER)|PARTITION OF|FUNCTION");
     private static final Pattern CALLS_FUNCTION = Pattern.compile("^SELECT \\w+\\(\\d*\\)$");
@@ -287,8 +288,9 @@ enum Difference implements Explanation {
         if (event.step().kind() == Kind.QUERY) {
             return isOutdated && waitedInFunction(event);
         }
-        if (!deadlocks(oracle) && history.before(event).noneMatch(Difference::waitedInFunction)) {
-
+        if (!deadlocks(oracle)
+                && !isPassedByWriter(history, event)
+                && history.before(event).noneMatch(Difference::waitedInFunction)) {
             return false;
         }
         if (event.step().kind() == Kind.BOUNDARY) {
@@ -300,6 +302,17 @@ enum Difference implements Explanation {
                                 other.step().kind() != Kind.BOUNDARY
                                         && other.isRunningAt(event.end()));
         return (isOutdated || closesCycle) && followsUnlockedQuery(history, event);
+    }
+
+    /// Whether a transaction that had written made a change that keeps the rows, after this one's first query.
+    private static boolean isPassedByWriter(History history, Event event) {
+        return concurrentDdl(history, event)
+                .filter(ddl -> !ddl.matches(AWAITS_READERS))
+                .filter(ddl -> history.before(ddl).anyMatch(Difference::writes))
+                .anyMatch(ddl ->
+                        history.transactionOf(event).stream()
+                                .anyMatch(own ->
+                                        own.step().kind() == Kind.QUERY && own.end() <= ddl.end()));
     }
 
     private static boolean waitedInFunction(Event event) {
@@ -322,6 +335,7 @@ enum Difference implements Explanation {
                 && (cannotWrite(history, event)
                         || !history.settings(event).isolation().equals(Schedule.READ_COMMITTED)
                         || waitedInFunction(event)
+                        || isPassedByWriter(history, event)
                         || deadlocks(oracle))
                 && concurrentDdl(history, event)
                         .anyMatch(ddl ->

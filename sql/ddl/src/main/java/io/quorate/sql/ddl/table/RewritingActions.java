@@ -1,0 +1,46 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Expression;
+
+/// Tells which actions of ALTER TABLE may rewrite the table. It judges by their syntax, because the
+/// table's lock is chosen before they are bound. It therefore misses a new column of a domain.
+public final class RewritingActions {
+    private RewritingActions() {}
+
+    public static boolean mayRewrite(AlterAction action, TableDescriptor table) {
+        return switch (action) {
+            case AlterAction.AlterType _ -> true;
+            case AlterAction.AddColumn add ->
+                    TableBuilder.serialType(add.column()) != null
+                            || add.column().constraints().stream()
+                                    .anyMatch(RewritingActions::mayRewrite);
+            case AlterAction.AddConstraint add -> mayRewrite(add.constraint());
+            case AlterAction.DropConstraint drop ->
+                    drop.name().text().equals(table.primary().name());
+            default -> false;
+        };
+    }
+
+    private static boolean mayRewrite(Constraint constraint) {
+        return switch (constraint) {
+            case Constraint.Key key -> key.primary();
+            case Constraint.Default byDefault -> !isLiteral(byDefault.value());
+            case Constraint.Generated _, Constraint.Identity _ -> true;
+            default -> false;
+        };
+    }
+
+    private static boolean isLiteral(Expression value) {
+        return switch (value) {
+            case Expression.NullLiteral _,
+                    Expression.BooleanLiteral _,
+                    Expression.NumberLiteral _,
+                    Expression.StringLiteral _ ->
+                    true;
+            default -> false;
+        };
+    }
+}
