@@ -3,6 +3,7 @@ package io.quorate.tests.cluster.patterns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
