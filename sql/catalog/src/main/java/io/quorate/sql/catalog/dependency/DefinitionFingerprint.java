@@ -81,14 +81,14 @@ public final class DefinitionFingerprint {
     /// Returns the aspects in which a computation differs between two versions of one database.
     ///
     /// As in PostgreSQL, new code leaves stored results alone. The exception is an index that
-    /// computes with a composite type: a migration may change the type, which rebuilds the index,
+    /// computes with an enum or a composite type: a migration may change the type, which rebuilds the index,
     /// and only then adapt the routine.
     public static Set<Aspect> liveChanges(Computation computation, Schema before, Schema after) {
         DependencyClosure old = DependencyClosure.of(computation, before);
         DependencyClosure now = DependencyClosure.of(computation, after);
         Set<Aspect> changes = of(now, IdMap.SAME).changesSince(of(old, IdMap.SAME));
         if (computation.kind() != Computation.Kind.INDEX
-                || !(old.hasComposite() || now.hasComposite())) {
+                || !(old.hasAlterableType() || now.hasAlterableType())) {
             changes.remove(Aspect.CODE);
         }
         return changes;

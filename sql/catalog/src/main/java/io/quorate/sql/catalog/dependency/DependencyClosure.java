@@ -116,10 +116,14 @@ public final class DependencyClosure {
                 .toList();
     }
 
-    /// Whether values of a composite or row type are computed with.
-    public boolean hasComposite() {
+    /// Whether it computes with a type whose change rebuilds indexes: an enum, a composite or a row type.
+    public boolean hasAlterableType() {
         return members.stream()
-                .anyMatch(each -> !each.isRead() && !RowField.of(object(each), schema).isEmpty());
+                .filter(each -> !each.isRead())
+                .map(this::object)
+                .anyMatch(each ->
+                        each instanceof TypeDescriptor.EnumType
+                                || !RowField.of(each, schema).isEmpty());
     }
 
     /// Whether all code in the closure belongs to roles that have the privileges of `role`. Running
