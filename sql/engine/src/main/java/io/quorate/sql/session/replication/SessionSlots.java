@@ -10,7 +10,6 @@ import io.quorate.sql.ddl.schema.CaptureSwitch;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.feed.log.Entry;
-import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.feed.output.ChangeFeed;
 import io.quorate.sql.feed.output.Decoder;
 import io.quorate.sql.feed.output.OutputOptions;
@@ -261,10 +260,7 @@ public final class SessionSlots implements AutoCloseable {
                         start, session.transactions().visibleSchema()::newestSchema, workspace);
         return new Decoder(
                 feed.reader(slot, start),
-                new WantedPublications(
-                        publications(options),
-                        Lsn.snapshotOf(start),
-                        feed.pastReplication(database())),
+                new WantedPublications(publications(options), feed.pastReplication(database())),
                 filters,
                 options.isBinary()
                         ? null

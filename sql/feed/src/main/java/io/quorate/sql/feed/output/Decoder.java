@@ -8,7 +8,6 @@ import io.quorate.sql.feed.log.Entry;
 import io.quorate.sql.feed.log.Layout;
 import io.quorate.sql.feed.log.LogReader;
 import io.quorate.sql.feed.log.LoggedTransaction;
-import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.Types;
 import java.util.ArrayDeque;
@@ -95,7 +94,6 @@ public final class Decoder {
     /// Reads more of the log; false if there is no more up to `limit`.
     public boolean fetch(long limit) {
         position = reader.position();
-        publications.reach(Lsn.snapshotOf(position));
         List<LoggedTransaction> next = reader.next(limit);
         if (next == null) {
             return false;

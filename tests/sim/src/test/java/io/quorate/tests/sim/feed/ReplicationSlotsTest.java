@@ -198,29 +198,6 @@ class ReplicationSlotsTest {
     }
 
     @Test
-    void aVacantNameMeansItsLastHolder() {
-        world.run(
-                world.env(),
-                () -> {
-                    String[] changes = {"INSERT INTO t VALUES (1)", "TRUNCATE u"};
-                    run(
-                            "CREATE TABLE t (id int)",
-                            "CREATE TABLE u (id int)",
-                            "CREATE PUBLICATION p FOR TABLE t",
-                            "CREATE PUBLICATION q FOR TABLE u",
-                            CREATE);
-                    run(
-                            "ALTER PUBLICATION p RENAME TO first",
-                            "ALTER PUBLICATION q RENAME TO p",
-                            "ALTER PUBLICATION p RENAME TO second");
-                    run(changes);
-                    run("ALTER PUBLICATION first RENAME TO p");
-                    run(changes);
-                    assertThat(run(KINDS)).isEqualTo("BRTC" + "BRIC");
-                });
-    }
-
-    @Test
     void aRetriedStatementCreatesAndDropsASlotOnce() {
         // The function's write makes the statement run again, in the session's transaction.
         String retried = "INSERT INTO t SELECT noted(count(*)) FROM (%s) AS called";
