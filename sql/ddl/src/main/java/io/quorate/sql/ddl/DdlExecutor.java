@@ -52,7 +52,6 @@ import io.quorate.sql.ddl.table.LikeClause;
 import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionKeys;
-import io.quorate.sql.ddl.table.RewritingActions;
 import io.quorate.sql.ddl.table.SequenceBuilder;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;

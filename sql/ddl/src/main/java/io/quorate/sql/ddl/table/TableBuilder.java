@@ -174,7 +174,7 @@ public final class TableBuilder {
     }
 
     /// Null unless the column is a `serial` of some size.
-    static @Nullable SqlType serialType(ColumnDefinition definition) {
+    public static @Nullable SqlType serialType(ColumnDefinition definition) {
         return definition.type() == null || definition.type().isArray()
                 ? null
                 : SERIALS.get(definition.type().name().last().toLowerCase(Locale.ROOT));

@@ -1,16 +1,17 @@
-package io.quorate.sql.ddl.table;
+package io.quorate.sql.ddl;
 
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.table.TableBuilder;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 
 /// Tells which actions of ALTER TABLE may rewrite the table. It judges by their syntax, because the
 /// table's lock is chosen before they are bound. It therefore misses a new column of a domain.
-public final class RewritingActions {
+final class RewritingActions {
     private RewritingActions() {}
 
-    public static boolean mayRewrite(AlterAction action, TableDescriptor table) {
+    static boolean mayRewrite(AlterAction action, TableDescriptor table) {
         return switch (action) {
             case AlterAction.AlterType _ -> true;
             case AlterAction.AddColumn add ->
