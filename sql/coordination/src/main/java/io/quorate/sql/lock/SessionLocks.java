@@ -215,6 +215,13 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// readers by [#lockToAlter].
     public void lock(LockTag tag, TableLockMode mode, Scope scope) {
         Check.that(mode != TableLockMode.TIMED_SHARE, "a timed lock may be refused");
+        // The change in the way may be waiting for the lock that the gateway took at its Parse.
+        if (isDelegate
+                && ofTransaction.isEmpty()
+                && tag instanceof LockTag.Relation
+                && isContended(tag, mode)) {
+            throw Restart.NEEDS_GATEWAY.error();
+        }
         acquire(tag, mode, scope, Claim.State.WAITING);
     }
 
