@@ -216,7 +216,9 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     public void lock(LockTag tag, TableLockMode mode, Scope scope) {
         Check.that(mode != TableLockMode.TIMED_SHARE, "a timed lock may be refused");
         // The change in the way may be waiting for the lock that the gateway took at its Parse.
+        // A routine, which acts for its gateway, has no such lock.
         if (isDelegate
+                && processId == ownProcessId
                 && ofTransaction.isEmpty()
                 && tag instanceof LockTag.Relation
                 && isContended(tag, mode)) {
