@@ -34,11 +34,6 @@ public final class StoredSettings {
     /// The last catalog version with which `followed` was compared.
     private long followedVersion = -1;
 
-    /// The catalog version from which `loggedStatements` was read.
-    private long loggedVersion = -1;
-
-    private @Nullable Value loggedStatements;
-
     /// A stored value, and the level that has it.
     public record Value(String text, SettingSource source) {}
 
@@ -90,11 +85,7 @@ public final class StoredSettings {
     public @Nullable Value ofCluster(String name) {
         Catalog now = catalog.get();
         if (name.equals(LogSettings.STATEMENT)) {
-            if (now.version() != loggedVersion) {
-                loggedStatements = loggedStatementsIn(now);
-                loggedVersion = now.version();
-            }
-            return loggedStatements;
+            return loggedStatementsIn(now);
         }
         String text = ClusterSettings.valueOf(name, now, database);
         if (text == null) {

@@ -19,11 +19,6 @@ public final class StandbyGuard {
     private final long loginRole;
     private boolean isExempt;
 
-    /// The version of the catalog from which `wasStandby` was read. Owned by the session's thread.
-    private long checkedVersion = -1;
-
-    private boolean wasStandby;
-
     public StandbyGuard(SchemaManager schemas, Settings settings, long database, long loginRole) {
         this.schemas = schemas;
         this.settings = settings;
@@ -32,15 +27,7 @@ public final class StandbyGuard {
     }
 
     public boolean isStandby() {
-        return isStandby(schemas.catalog());
-    }
-
-    private boolean isStandby(Catalog catalog) {
-        if (catalog.version() != checkedVersion) {
-            wasStandby = isStandby(catalog, database);
-            checkedVersion = catalog.version();
-        }
-        return wasStandby;
+        return isStandby(schemas.catalog(), database);
     }
 
     /// Lets the session write. For the node's own work, such as a subscription or an upgrade.
@@ -50,7 +37,7 @@ public final class StandbyGuard {
 
     public boolean refusesWrites() {
         Catalog catalog = schemas.catalog();
-        return !isExempt && isStandby(catalog) && !isMaintenance(catalog);
+        return !isExempt && isStandby(catalog, database) && !isMaintenance(catalog);
     }
 
     /// Whether the session has turned the database's read-only default off, as it must to repeat a
