@@ -57,7 +57,6 @@ import io.quorate.region.maintenance.BackgroundChecks;
 import io.quorate.region.maintenance.StoreMaintenance;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
-import io.quorate.region.mvcc.LockedVersions;
 import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.replica.ProposalBatch;
 import io.quorate.region.replica.RegionReplica;
@@ -92,9 +91,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Close it before the Raft store that runs its groups, and the engine after both.
 public final class RegionStore implements RegionService, LocalRegions, AutoCloseable {
-    /// The most memory for the rows that lock requests have read.
-    private static final long LOCKED_VERSIONS_BYTES_MAX = 16 << 20;
-
     /// The first region of a cluster; the oracle's group has the number before it.
     public static final RegionId FIRST_REGION = new RegionId(2);
 
@@ -177,11 +173,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         strays::commit,
                         ReplicaMetrics.of(env.metrics()),
                         new OverdueNotices(),
-                        new AtomicLong(),
-                        new LockedVersions(
-                                Math.min(
-                                        LOCKED_VERSIONS_BYTES_MAX,
-                                        options.rowCacheBytesMax() / 4)));
+                        new AtomicLong());
         expiry = new HistoryExpiry(context, this::shrank);
         env.metrics()
                 .gauge(

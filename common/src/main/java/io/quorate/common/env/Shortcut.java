@@ -31,7 +31,7 @@ public enum Shortcut {
     SPARE_START,
     /// The second phase of an async commit is a notice.
     COMMIT_NOTICE,
-    /// A commit does not read the version that it replaces if the key is new, or its lock has kept
-    /// the version. Where this is declined, the commit reads the version and compares.
+    /// A commit does not read the version that it replaces if the key is new. Where this is declined,
+    /// the commit checks that the key has no value.
     KNOWN_PREDECESSOR
 }

@@ -100,10 +100,6 @@ public final class PessimisticLockCommand implements WriteCommand {
                 ByteSlice value = reader.newestValue(key);
                 values.add(value);
                 replyBytes += value == null ? 0 : value.length();
-                // A single row is in the cache, where the commit of a short transaction finds it.
-                if (request.keys().size() > 1 && !request.mode().isShared()) {
-                    reader.keepForCommit(key);
-                }
             }
         }
         return duplicate != null

@@ -140,8 +140,8 @@ final class TxnWrites {
             written = record.withLastChange(reader.lastChange(key, commit));
         }
         ByteSlice versionKey = VersionKey.encode(key, commit);
-        if (written.changesValue()) {
-            reader.noteChange(key, versionKey, isNewKey);
+        if (isNewKey) {
+            reader.noteNewKey(key, versionKey);
         }
         batch.put(Family.WRITE, versionKey, written.encode());
     }

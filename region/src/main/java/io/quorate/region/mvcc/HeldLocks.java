@@ -28,27 +28,20 @@ public final class HeldLocks {
 
     private final Map<ByteSlice, List<LockRecord>> locks = new ConcurrentHashMap<>();
     private final LongSupplier clock;
-    private final LockedVersions versions;
-    private final boolean verifiesPredecessors;
-
-    /// Replaced when the region's boundaries change, since another leader may write a key that leaves,
-    /// and when a range is destroyed.
-    private volatile LockedVersions.Owner versionsOwner = new LockedVersions.Owner();
+    private final boolean verifiesNewKeys;
 
     /// Until when nothing is taken, by the clock.
     private volatile long shutUntilNanos;
 
-    /// Keeps no rows with its locks.
+    /// Trusts the keys that are marked as new.
     public HeldLocks(LongSupplier clock) {
-        this(clock, new LockedVersions(0), false);
+        this(clock, false);
     }
 
     /// @param clock in nanoseconds
-    /// @param versions keeps the rows that locks have read
-    /// @param verifiesPredecessors whether commits read the versions that they know already, and compare
-    public HeldLocks(LongSupplier clock, LockedVersions versions, boolean verifiesPredecessors) {
-        this.versions = versions;
-        this.verifiesPredecessors = verifiesPredecessors;
+    /// @param verifiesNewKeys whether commits check that the keys which are marked as new have no value
+    public HeldLocks(LongSupplier clock, boolean verifiesNewKeys) {
+        this.verifiesNewKeys = verifiesNewKeys;
         this.clock = clock;
         shutUntilNanos = clock.getAsLong();
     }
@@ -101,19 +94,12 @@ public final class HeldLocks {
         }
     }
 
-    /// Begins the list of one command.
-    KnownPredecessors newPredecessors() {
-        return new KnownPredecessors(versions, versionsOwner, verifiesPredecessors);
+    boolean verifiesNewKeys() {
+        return verifiesNewKeys;
     }
 
-    /// Disowns the rows that locks have [kept][LockedVersions] so far.
-    public void forgetKeptRows() {
-        versionsOwner = new LockedVersions.Owner();
-    }
-
-    /// Forgets the locks that lie outside, and all kept rows.
+    /// Forgets the locks that lie outside.
     public void keepOnly(KeyRange range) {
-        forgetKeptRows();
         locks.keySet().removeIf(key -> !range.contains(key));
     }
 

@@ -21,11 +21,13 @@ import io.quorate.region.layout.KeyRecords;
 import io.quorate.region.layout.NewestSection;
 import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +48,11 @@ public final class MvccReader implements AutoCloseable {
     private final KeyRecords records;
     private final Retention retention;
     private final @Nullable HeldLocks held;
-    private final @Nullable KnownPredecessors predecessors;
     private final AssumedCommits assumed = new AssumedCommits();
+
+    /// The version keys of the command's changes of new keys, in the order of its writes. They are
+    /// not user keys, since one log entry may both delete a key and write it as a new one.
+    private final Queue<ByteSlice> newVersions = new ArrayDeque<>(0);
 
     private Map<ByteSlice, KeyHead> heads = Map.of();
 
@@ -89,7 +94,6 @@ public final class MvccReader implements AutoCloseable {
         records = new KeyRecords(this.snapshot, range);
         this.retention = retention;
         this.held = held;
-        predecessors = held == null ? null : held.newPredecessors();
     }
 
     /// Whether it may be forgotten what became of a transaction that started then. It left no lock
@@ -266,35 +270,12 @@ public final class MvccReader implements AutoCloseable {
         return assumed.changeAt(key, at, stored);
     }
 
-    /// Keeps a row that a lock request has read for the commit that replaces it.
-    public void keepForCommit(ByteSlice key) {
-        ByteSlice change = assumed.has(key) ? null : newestChange(key);
-        if (change != null && NewestSection.inlineValue(change) != null) {
-            predecessors().keep(key, change);
+    /// Announces the command's PUT of a key that is known to have no value. Call it in the order of the writes.
+    public void noteNewKey(ByteSlice key, ByteSlice versionKey) {
+        if (held().verifiesNewKeys()) {
+            Check.that(newestValue(key) == null, "a new key has no value: %s", key);
         }
-    }
-
-    /// Announces a PUT or DELETE of the command. Every one is announced, in the order of its writes.
-    ///
-    /// @param isNewKey whether the key is known to have no value
-    public void noteChange(ByteSlice key, ByteSlice versionKey, boolean isNewKey) {
-        ByteSlice known = isNewKey ? KnownPredecessors.NO_ROW : predecessors().takeKept(key);
-        if (known == null) {
-            return;
-        }
-        if (predecessors().isVerified()) {
-            Check.that(
-                    isNewKey
-                            ? newestValue(key) == null
-                            : NewestSection.commit(known).equals(lastChange(key, Timestamp.MAX)),
-                    "a commit knows the version that it replaces: %s",
-                    key);
-        }
-        predecessors().add(versionKey, known);
-    }
-
-    private KnownPredecessors predecessors() {
-        return Check.present(predecessors, "who writes knows all locks");
+        newVersions.add(versionKey);
     }
 
     /// The versions that a command's changes replace, for its log entry: replicas then need not read them. The keys must stay
@@ -318,20 +299,16 @@ public final class MvccReader implements AutoCloseable {
     }
 
     private @Nullable ByteSlice shortPredecessor(ByteSlice versionKey) {
-        ByteSlice known = predecessors == null ? null : predecessors.next(versionKey);
-        if (known != null && known.isEmpty()) {
+        if (versionKey.equals(newVersions.peek())) {
+            newVersions.remove();
             return ByteSlice.EMPTY;
         }
         ByteSlice key = VersionKey.userKey(versionKey);
         KeyHead head = heads.get(key);
         ByteSlice stored =
-                known != null
-                        ? known
-                        : head != null
-                                ? head.change()
-                                : absent.contains(key)
-                                        ? null
-                                        : records.changeAt(key, Timestamp.MAX);
+                head != null
+                        ? head.change()
+                        : absent.contains(key) ? null : records.changeAt(key, Timestamp.MAX);
         Timestamp commit = VersionKey.timestamp(versionKey);
         ByteSlice entry = assumed.changeAt(key, new Timestamp(commit.value() - 1), stored);
         if (entry != null && !NewestSection.commit(entry).isBefore(commit)) {

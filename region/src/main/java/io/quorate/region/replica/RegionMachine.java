@@ -95,9 +95,6 @@ final class RegionMachine implements BatchingMachine {
         /// Locks were written or removed, or files were ingested.
         default void locksChanged() {}
 
-        /// Rows came or went without a command: by a split, a merge or the destruction of a range.
-        default void rowsMoved() {}
-
         /// The region's borders changed. The new regions are in the engine and wait to be opened.
         void divided(List<RegionDescriptor> newRegions);
 
@@ -555,9 +552,6 @@ final class RegionMachine implements BatchingMachine {
             cache.invalidateAll();
         } else if (batch.movesRows) {
             cache.invalidateRows();
-        }
-        if (batch.movesRows) {
-            listener.rowsMoved();
         }
         if (!batch.mergedRegions.isEmpty()) {
             lifecycle.widened();

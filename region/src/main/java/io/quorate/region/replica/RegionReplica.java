@@ -750,14 +750,6 @@ public final class RegionReplica {
         }
 
         @Override
-        public void rowsMoved() {
-            Leadership.Term term = leadership.current();
-            if (term != null) {
-                term.held().forgetKeptRows();
-            }
-        }
-
-        @Override
         public void versionChanged() {
             Env env = context.env();
             expiryPausedUntilNanos = env.clock().nanos() + Slack.stretch(env, EXPIRY_PAUSE_NANOS);
@@ -824,7 +816,6 @@ public final class RegionReplica {
                     HeldLocks held =
                             new HeldLocks(
                                     context.env().clock()::nanos,
-                                    context.lockedVersions(),
                                     !context.env().allows(Shortcut.KNOWN_PREDECESSOR));
                     Leadership.Term term = leadership.begin(leader.term(), held);
                     context.env()

@@ -10,7 +10,6 @@ import io.quorate.region.api.RowPrograms;
 import io.quorate.region.internal.OverdueNotices;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.DecidedLocks;
-import io.quorate.region.mvcc.LockedVersions;
 import io.quorate.region.replica.state.StoreData;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -40,8 +39,7 @@ public record ReplicaContext(
         Consumer<DecidedLocks> strayDecisions,
         ReplicaMetrics metrics,
         OverdueNotices overdueNotices,
-        AtomicLong readFloor,
-        LockedVersions lockedVersions) {
+        AtomicLong readFloor) {
 
     public VersionEngine engine() {
         return data.engine();

@@ -19,7 +19,6 @@ import io.quorate.region.api.TxnStatus;
 import io.quorate.region.layout.Converted;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeldLocks;
-import io.quorate.region.mvcc.LockedVersions;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.mvcc.Retention;
@@ -97,7 +96,7 @@ class CommandModelTest {
         private final Map<Timestamp, TxnStatus> decided = new HashMap<>();
         private long clock = Timestamp.of(1_000, 0).value();
         private long newestRead;
-        private final HeldLocks held = new HeldLocks(() -> 0, new LockedVersions(1 << 20), true);
+        private final HeldLocks held = new HeldLocks(() -> 0, true);
         private Retention retention = Retention.ALL;
         private int deleted;
 

@@ -26,6 +26,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /// A simulated cluster on RocksDB, which counts what its three stores read.
 final class CountedStores implements AutoCloseable {
@@ -59,7 +61,7 @@ final class CountedStores implements AutoCloseable {
                             stores.add(
                                     RocksEngine.open(
                                             directory.resolve("store" + stores.size()), 64 << 20));
-                            return counting(StorageEngine.class, stores.getLast());
+                            return counting(StorageEngine.class, stores.getLast(), false);
                         });
         cluster = new Cluster(world, Cluster.Switches.NONE, layout, engines::start);
         cluster.startAs(release);
@@ -78,6 +80,7 @@ final class CountedStores implements AutoCloseable {
         return lookups;
     }
 
+    /// How often commands and appliers have moved a cursor. Periodic work scans too, and is left out.
     int cursorMoves() {
         return cursorMoves;
     }
@@ -115,9 +118,13 @@ final class CountedStores implements AutoCloseable {
         return rows;
     }
 
-    private <T> T counting(Class<T> type, T target) {
+    /// @param isOfWrite whether the target is a cursor that a command or an applier has opened
+    private <T> T counting(Class<T> type, T target, boolean isOfWrite) {
         InvocationHandler handler =
                 (_, method, arguments) -> {
+                    if (isOfWrite && Set.of("seek", "next").contains(method.getName())) {
+                        cursorMoves++;
+                    }
                     try {
                         return noted(method.getName(), arguments, method.invoke(target, arguments));
                     } catch (InvocationTargetException thrown) {
@@ -141,14 +148,24 @@ final class CountedStores implements AutoCloseable {
             }
         } else if (method.equals("value")) {
             noteValue(result);
-        } else if (method.equals("seek") || method.equals("next")) {
-            cursorMoves++;
         }
         return switch (result) {
-            case EngineSnapshot snapshot -> counting(EngineSnapshot.class, snapshot);
-            case Cursor cursor when arguments[0] != Family.LOCK -> counting(Cursor.class, cursor);
+            case EngineSnapshot snapshot -> counting(EngineSnapshot.class, snapshot, false);
+            case Cursor cursor when arguments[0] != Family.LOCK ->
+                    counting(
+                            Cursor.class,
+                            cursor,
+                            isCalledBy("WritePipeline|DecisionCarrier|RegionMachine"));
             case null, default -> result;
         };
+    }
+
+    /// @param classes a pattern of the simple names of classes that replicas consist of
+    private static boolean isCalledBy(String classes) {
+        Pattern names = Pattern.compile("io.quorate.region.replica.(" + classes + ")");
+        return StackWalker.getInstance()
+                .walk(frames ->
+                        frames.anyMatch(frame -> names.matcher(frame.getClassName()).lookingAt()));
     }
 
     private void noteValue(Object value) {

@@ -75,7 +75,7 @@ class WriteReadsTest {
     /// The first size commits in one phase, and the second in two.
     @ParameterizedTest
     @CsvSource({"2000", "17000"})
-    void aLockingUpdateReadsEachRowTwice(int rows) {
+    void aLockingUpdateReadsEachRowForItsScanLockAndCommit(int rows) {
         Connection client = stores.connect(1);
         String table = "updated" + ++tables;
         stores.run(
@@ -90,7 +90,7 @@ class WriteReadsTest {
         stores.count(client, "BEGIN; UPDATE %s SET n = n + 1; COMMIT".formatted(table));
 
         // The first pages of a scan are also read into the cache.
-        assertThat(stores.rowsRead()).isBetween(rows, 2 * rows + 200);
+        assertThat(stores.rowsRead()).isBetween(rows, 3 * rows + 200);
     }
 
     @Test
