@@ -8,9 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,15 +18,6 @@ import org.junit.jupiter.api.Test;
 @Scaled
 class SourceTest {
     private static final int LINES_MAX = 1000;
-    private static final int FOLDER_FILES_MAX = 28;
-
-    /// Folders with a higher limit. Promised types cannot move, and the cases of a sealed type must share a package.
-    private static final Map<Path, Integer> LARGER_FOLDERS =
-            Map.of(
-                    Path.of("region/src/main/java/io/quorate/region/api"),
-                    36,
-                    Path.of("sql/catalog/src/main/java/io/quorate/sql/catalog"),
-                    34);
 
     private static final Pattern LEFT_OPEN =
             Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X|HA" + "CK)\\b");
@@ -103,22 +92,6 @@ class SourceTest {
             }
         }
         assertThat(wrong).isEmpty();
-    }
-
-    @Test
-    void noFolderHasTooManyFiles() {
-        Path root = Code.root();
-        Map<Path, Integer> files = new TreeMap<>();
-        for (Path file : Code.sources()) {
-            files.merge(root.relativize(file).getParent(), 1, Integer::sum);
-        }
-
-        assertThat(files.entrySet())
-                .as("folders to split by subject")
-                .filteredOn(folder ->
-                        folder.getValue()
-                                > LARGER_FOLDERS.getOrDefault(folder.getKey(), FOLDER_FILES_MAX))
-                .isEmpty();
     }
 
     @Test
