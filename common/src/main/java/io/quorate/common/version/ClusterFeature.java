@@ -41,6 +41,7 @@ public enum ClusterFeature {
     CTYPE_RULES(6, "the C library's character classes with the order of code points"),
     NUMBERED_MOVES(7, "a deletion that says which of several rows has moved from its key"),
     STORAGE_CLAIMS(7, "a placement rule for storage that no table has yet"),
+    DEFERRED_READER_WAITS(7, "a schema change that waits for its readers at a later statement"),
     ;
 
     private final int since;

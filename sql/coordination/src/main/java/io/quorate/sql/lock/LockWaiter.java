@@ -36,6 +36,10 @@ final class LockWaiter implements AutoCloseable {
     /// A request that nobody blocks waits for the nodes' reports, which a short `lock_timeout` must not count.
     private static final long UNBLOCKED_NANOS_MIN = 1_000 * NANOS_PER_MILLI;
 
+    /// How long a change that has released its locks leaves their waiters to withdraw their edges
+    /// from the deadlock detector. Those edges would seem to close a cycle.
+    private static final long STALE_EDGES_NANOS = 500 * NANOS_PER_MILLI;
+
     private final ClusterLocks cluster;
     private final Env env;
     private final Waiter waiter;
@@ -48,6 +52,12 @@ final class LockWaiter implements AutoCloseable {
 
     /// The bound of the current request; 0 if it has none, or has passed the readers.
     private long boundNanos;
+
+    /// The requests that share the current wait. They give way together.
+    private List<LocalClaim> requests = List.of();
+
+    private long sinceNanos;
+    private long detectionDelayNanos;
 
     /// @param timeoutMillis for each lock; 0 for none
     LockWaiter(ClusterLocks cluster, Waiter waiter, long timeoutMillis, boolean detectsDeadlocks) {
@@ -63,7 +73,27 @@ final class LockWaiter implements AutoCloseable {
     ///
     /// @param newBoundNanos of a wait between a reader and a schema change; 0 for any other request
     LocalClaim.Outcome await(LocalClaim request, long newBoundNanos) {
+        begin(List.of(request), newBoundNanos, 0);
+        return awaitTraced(request);
+    }
+
+    /// Waits for the requests that have replaced locks of a schema change, under one bound and one
+    /// timeout. Returns early for those whose lease has ended.
+    void awaitAgain(List<LocalClaim> renewed, long newBoundNanos) {
+        begin(renewed, newBoundNanos, Slack.stretch(env, STALE_EDGES_NANOS));
+        for (LocalClaim request : renewed) {
+            var _ = awaitTraced(request);
+        }
+    }
+
+    private void begin(List<LocalClaim> awaited, long newBoundNanos, long newDelayNanos) {
+        requests = awaited;
         boundNanos = newBoundNanos;
+        detectionDelayNanos = newDelayNanos;
+        sinceNanos = env.clock().nanos();
+    }
+
+    private LocalClaim.Outcome awaitTraced(LocalClaim request) {
         Trace trace = Trace.current();
         long mark = trace.begin(env);
         blocker = 0;
@@ -93,13 +123,12 @@ final class LockWaiter implements AutoCloseable {
 
     private LocalClaim.Outcome awaitInSlices(LocalClaim request) {
         LockClient client = cluster.client(request.tag().space());
-        long since = env.clock().nanos();
         long sliceNanos = FIRST_SLICE_NANOS;
         while (true) {
             LocalClaim.Outcome outcome = request.outcome().peek();
             if (outcome == null) {
-                client.poll(since);
-                long waitedNanos = env.clock().nanos() - since;
+                client.poll(sinceNanos);
+                long waitedNanos = env.clock().nanos() - sinceNanos;
                 long leftNanos =
                         (boundNanos > waitedNanos ? boundNanos : timeoutNanos) - waitedNanos;
                 long waitNanos = leftNanos > 0 ? Math.min(sliceNanos, leftNanos) : sliceNanos;
@@ -114,10 +143,10 @@ final class LockWaiter implements AutoCloseable {
             boolean isReader = request.mode() == TableLockMode.TIMED_SHARE;
             // One reading serves the bound and the timeout, so the shorter bound always comes
             // first.
-            long elapsedNanos = env.clock().nanos() - since;
+            long elapsedNanos = env.clock().nanos() - sinceNanos;
             boolean isAtBound = boundNanos > 0 && elapsedNanos >= boundNanos;
             if (isAtBound && !isReader) {
-                passReaders(request, client);
+                passReaders(client);
             } else if (isAtBound && !client.isContended(request.tag(), TableLockMode.READ)) {
                 // Behind a LOCK TABLE the reader would go on waiting, so it keeps its place.
                 return new LocalClaim.Outcome.Refused(List.of());
@@ -128,13 +157,15 @@ final class LockWaiter implements AutoCloseable {
             }
             if (!request.outcome().isDone()) {
                 checkTimeout(request, blockers, elapsedNanos);
-                if (detectsDeadlocks && mustGiveWay(request, blockers)) {
+                if (detectsDeadlocks
+                        && elapsedNanos >= detectionDelayNanos
+                        && mustGiveWay(request, blockers)) {
                     if (boundNanos == 0) {
-                        client.overtake(request);
+                        requests.forEach(client::overtake);
                     } else if (isReader) {
                         return new LocalClaim.Outcome.Refused(List.of());
                     } else {
-                        passReaders(request, client);
+                        passReaders(client);
                     }
                 }
             }
@@ -142,9 +173,9 @@ final class LockWaiter implements AutoCloseable {
         }
     }
 
-    private void passReaders(LocalClaim request, LockClient client) {
+    private void passReaders(LockClient client) {
         boundNanos = 0;
-        client.passReaders(request);
+        requests.forEach(client::passReaders);
     }
 
     @Override

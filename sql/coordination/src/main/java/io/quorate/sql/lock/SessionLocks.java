@@ -49,6 +49,8 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// How often an upgrade gives up its new locks before it keeps them while it waits, so that it cannot starve.
     private static final int UPGRADE_RELEASES_MAX = 8;
 
+    private static final Outcome GRANTED = new Outcome.Granted(List.of());
+
     private final ClusterLocks cluster;
     private final int ownProcessId;
     private final LongSupplier timeoutMillis;
@@ -59,6 +61,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// The holds of the transaction, in the order in which it took them.
     private final List<Hold> ofTransaction = new ArrayList<>();
 
+    private final Map<Long, List<Integer>> deferredReaders = new LinkedHashMap<>();
     private final Fence tables = new Fence(LockSpace.TABLES);
     private final Fence advisory = new Fence(LockSpace.ADVISORY);
 
@@ -238,6 +241,50 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
                     hasTimedLocks() && readerWaitNanos.applyAsLong(key.mode()) > 0;
             Claim.State state = mayAwaitReaders ? waitFor.apply(key.tag()) : Claim.State.WAITING;
             acquire(key.tag(), key.mode(), Scope.TRANSACTION, state);
+        }
+    }
+
+    /// Returns the relations whose ALTER locks have [deferred][Claim.State#DEFERRING] a wait, each
+    /// with the sessions of its readers.
+    public Map<Long, List<Integer>> deferredReaders() {
+        return Collections.unmodifiableMap(deferredReaders);
+    }
+
+    private void forgetReadersOf(LocalClaim claim) {
+        if (claim.mode() == TableLockMode.ALTER
+                && claim.tag() instanceof LockTag.Relation(long oid)) {
+            deferredReaders.remove(oid);
+        }
+    }
+
+    /// Exchanges ALTER locks for new requests at the head of their queues, and waits for those. Only
+    /// the readers that were passed can go ahead, so that they finish first. If this throws, the
+    /// session has lost the locks, and its transaction must not commit a change of their relations.
+    ///
+    /// @param kept for each relation, the mode that the session holds during the wait
+    public void awaitDeferredReaders(Map<LockTag, TableLockMode> kept) {
+        int mark = mark();
+        lockAll(kept, Scope.TRANSACTION);
+        List<LocalClaim> requests = new ArrayList<>();
+        boolean isGranted = false;
+        try (LockWaiter waiter = newWaiter()) {
+            List<LocalClaim> old = new ArrayList<>();
+            for (LockTag tag : kept.keySet()) {
+                Hold hold = Check.present(holdOf(tag, TableLockMode.ALTER), "it is locked");
+                old.add(hold.claim);
+                hold.claim = request(tag, TableLockMode.ALTER, Claim.State.AWAITING_ALL);
+                forgetReadersOf(hold.claim);
+                requests.add(hold.claim);
+            }
+            release(old);
+            waiter.awaitAgain(requests, boundOf(TableLockMode.ALTER, Claim.State.AWAITING_ALL));
+            requireHeld();
+            isGranted = true;
+        } finally {
+            if (!isGranted) {
+                release(requests);
+            }
+            rollbackTo(mark);
         }
     }
 
@@ -543,8 +590,13 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         Hold hold = holdOf(tag, mode);
         while (hold == null) {
             LocalClaim claim = request(tag, mode, state);
-            switch (claim.isLocal() ? new Outcome.Granted() : await(claim, boundOf(mode, state))) {
-                case Outcome.Granted() -> hold = adopt(claim);
+            switch (claim.isLocal() ? GRANTED : await(claim, boundOf(mode, state))) {
+                case Outcome.Granted(List<Integer> readers) -> {
+                    hold = adopt(claim);
+                    if (!readers.isEmpty() && tag instanceof LockTag.Relation(long oid)) {
+                        deferredReaders.put(oid, readers);
+                    }
+                }
                 case Outcome.Refused _ -> {
                     if (state != Claim.State.TRYING) {
                         // The wait has reached its bound, so the host still has the request.
@@ -609,7 +661,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     }
 
     private static Outcome outcomeOf(LocalClaim claim, LockWaiter waiter) {
-        return claim.isLocal() ? new Outcome.Granted() : waiter.await(claim, 0);
+        return claim.isLocal() ? GRANTED : waiter.await(claim, 0);
     }
 
     private LockWaiter newWaiter() {
@@ -855,6 +907,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             if (hold.sessionCount == 0 && hold.deferredUnlocks == 0 && !hold.isInTransaction) {
                 LocalClaim claim = hold.claim;
                 holds.remove(new Key(claim.tag(), claim.mode()));
+                forgetReadersOf(claim);
                 gone.add(claim);
                 Fence fence = fenceOf(claim);
                 if (!claim.mode().isOfReader() && --fence.holds == 0) {

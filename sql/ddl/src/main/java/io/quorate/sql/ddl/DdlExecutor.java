@@ -342,6 +342,11 @@ public final class DdlExecutor {
         Relation original = Relations.find(statement.name(), session);
 
         if (original instanceof TableDescriptor table
+                && statement.actions().stream()
+                        .allMatch(action -> RewritingActions.ignoresRows(action, table))) {
+            session.changes().locks().deferred().ignoreRowsOf(Hierarchy.tree(table, before));
+        }
+        if (original instanceof TableDescriptor table
                 && statement.actions().stream().anyMatch(DdlExecutor::needsStrongestLock)) {
             boolean mayReplace =
                     statement.actions().stream()

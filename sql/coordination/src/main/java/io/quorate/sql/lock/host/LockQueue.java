@@ -81,6 +81,11 @@ final class LockQueue {
     void addHolder(Entry holder) {
         holders.add(holder);
         // A weak lock is reported late, perhaps after its session's request.
+        advanceRequestsOf(holder);
+    }
+
+    /// Moves the requests of a holder's session ahead of the requests that the session blocks.
+    private void advanceRequestsOf(Entry holder) {
         for (Entry own : waiters.stream().filter(holder::hasSessionOf).toList()) {
             int from = waiters.indexOf(own);
             int to = placeOf(own);
@@ -92,6 +97,10 @@ final class LockQueue {
 
     void addRequest(Entry request) {
         waiters.add(placeOf(request), request);
+        if (request.claim.state() == State.AWAITING_ALL) {
+            // A change that waits again has gone ahead of the requests of its readers.
+            readersBeside(request).forEach(this::advanceRequestsOf);
+        }
     }
 
     /// As in PostgreSQL 15, a request that must not wait does not go ahead.
@@ -188,8 +197,9 @@ final class LockQueue {
 
     /// Records the readers that a granted request has passed. False if there are none.
     private boolean passReaders(Entry granted) {
-        List<Entry> readers =
-                granted.mode() == TableLockMode.ALTER ? readersBeside(granted) : List.of();
+        boolean passes =
+                granted.mode() == TableLockMode.ALTER && granted.claim.state() != State.DEFERRING;
+        List<Entry> readers = passes ? readersBeside(granted) : List.of();
         readers.forEach(reader -> reader.member.passed.add(reader));
         return !readers.isEmpty();
     }
@@ -227,7 +237,9 @@ final class LockQueue {
             return null;
         }
         holders.add(request);
-        return new Decision(tag, id, true, List.of());
+        List<Entry> deferred = state == State.DEFERRING ? readersBeside(request) : List.of();
+        return new Decision(
+                tag, id, true, deferred.stream().map(reader -> reader.claim.session()).toList());
     }
 
     private boolean hasOutlasted(Entry observer) {

@@ -282,6 +282,14 @@ final class LockTable {
             entry.claim = claim;
             after.put(claim.id(), entry);
         }
+        // A request that replaces its session's ALTER lock takes its place in the queue by that
+        // lock.
+        for (Entry entry : List.copyOf(added)) {
+            if (entry.claim.state() == Claim.State.AWAITING_ALL) {
+                queue.addRequest(entry);
+                added.remove(entry);
+            }
+        }
         before.forEach((id, gone) -> {
             queue.remove(gone);
             member.decisions.remove(id);

@@ -27,7 +27,10 @@ public record Claim(long id, @Fixed int session, TableLockMode mode, State state
         AWAITING_READERS,
         /// As [#AWAITING_READERS], but writers queue behind the request too. Its session holds a
         /// lock that they may need next.
-        AWAITING_ALL;
+        AWAITING_ALL,
+        /// As [#WAITING], for an ALTER that may wait for the readers later. The grant names the
+        /// sessions of those readers, and the host does not record them as passed.
+        DEFERRING;
 
         /// Whether a request in this state waits for [TableLockMode#TIMED_SHARE] up to a bound.
         public boolean awaitsReaders() {
@@ -41,7 +44,7 @@ public record Claim(long id, @Fixed int session, TableLockMode mode, State state
             return 0;
         }
         return switch (state) {
-            case WAITING -> TableLockMode.TIMED_SHARE.bit();
+            case WAITING, DEFERRING -> TableLockMode.TIMED_SHARE.bit();
             case OVERTAKING -> TableLockMode.TIMED_SHARE.bit() | TableLockMode.YIELDING_SHARE.bit();
             case HELD, TRYING, OBSERVING, AWAITING_READERS, AWAITING_ALL -> 0;
         };

@@ -39,7 +39,8 @@ public final class LocalClaim {
     }
 
     public sealed interface Outcome {
-        record Granted() implements Outcome {}
+        /// @param readers the sessions that a [deferring][Claim.State#DEFERRING] request has passed
+        record Granted(List<Integer> readers) implements Outcome {}
 
         record Refused(List<Integer> blockers) implements Outcome {}
 

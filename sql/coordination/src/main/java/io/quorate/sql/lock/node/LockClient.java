@@ -262,7 +262,10 @@ public final class LockClient {
 
     /// Lets a request pass those ahead of it.
     public void overtake(LocalClaim claim) {
-        claims.changeState(claim, Claim.State.WAITING::equals, Claim.State.OVERTAKING);
+        claims.changeState(
+                claim,
+                state -> state == Claim.State.WAITING || state == Claim.State.DEFERRING,
+                Claim.State.OVERTAKING);
         flush();
     }
 

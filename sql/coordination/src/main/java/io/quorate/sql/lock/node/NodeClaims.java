@@ -619,7 +619,7 @@ final class NodeClaims {
         claim.outcome()
                 .complete(
                         decision.isGranted()
-                                ? new Outcome.Granted()
+                                ? new Outcome.Granted(decision.blockers())
                                 : new Outcome.Refused(decision.blockers()));
     }
 

@@ -78,7 +78,7 @@ public record LockSync(
 
     /// Repeated until the node reports the claim as held or no longer reports it.
     ///
-    /// @param blockers the sessions that caused a refusal
+    /// @param blockers the sessions that caused a refusal, or that a deferring request has passed
     public record Decision(
             LockTag tag, long claim, boolean isGranted, List<@Fixed Integer> blockers) {}
 }

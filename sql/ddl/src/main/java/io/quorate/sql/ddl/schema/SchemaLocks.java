@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.common.internal.PersistentTreeMap.Change;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.Hierarchy;
@@ -77,6 +78,8 @@ public final class SchemaLocks {
     private final Supplier<@Nullable SchemaPin> writes;
     private final SessionLocks locks;
 
+    private final DeferredReaders deferred;
+
     /// Of the statements so far; all locked.
     private final List<Footprint> footprints = new ArrayList<>();
 
@@ -109,6 +112,7 @@ public final class SchemaLocks {
         this.overlay = overlay;
         this.writes = writes;
         locks = publisher.locks();
+        deferred = new DeferredReaders(locks, overlay, keepsSnapshot);
         publisher.reserveVersion();
     }
 
@@ -121,6 +125,32 @@ public final class SchemaLocks {
 
     void beginStatement() {
         outdatesReads = false;
+    }
+
+    public DeferredReaders deferred() {
+        return deferred;
+    }
+
+    /// Waits for the readers that the locks of these relations have passed, because the transaction
+    /// is about to outdate their reads. Returns whether they may have written to its tables meanwhile.
+    public boolean awaitReadersOf(Collection<Long> outdated) {
+        Map<LockTag, TableLockMode> kept = deferred.locksToKeep(outdated);
+        if (kept.isEmpty()) {
+            return false;
+        }
+        requireValid();
+        Set<Long> opened = new LinkedHashSet<>(takenOver);
+        opened.removeIf(oid -> kept.get(LockTag.relation(oid)) != DeferredReaders.ADMITS_WRITES);
+        startBeforeWaiting();
+        // An error leaves the tables without their locks or blocks.
+        hasLostLock = true;
+        locks.awaitDeferredReaders(kept);
+        if (!opened.isEmpty()) {
+            // A writer has lifted the block of its table.
+            var _ = publisher.block(opened, blocks);
+        }
+        hasLostLock = false;
+        return !opened.isEmpty();
     }
 
     /// Returns the tables that the transaction has taken over with this call.
@@ -339,7 +369,10 @@ public final class SchemaLocks {
         if (!tables.isEmpty()) {
             startBeforeWaiting();
         }
-        List<LockTag> tags = tables.stream().map(LockTag::relation).toList();
+        if (mode == TableLockMode.ALTER && outdatesReads && awaitReadersOf(tables)) {
+            transaction.renewSnapshot();
+        }
+        List<LockTag> tags = deferred.noteLocks(tables, mode);
         if (mode == TableLockMode.ALTER) {
             locks.lockToAlter(tags, this::waitFor);
         } else {
@@ -349,13 +382,17 @@ public final class SchemaLocks {
 
     /// Chooses how to wait for the readers of a relation. A transaction that holds a table may
     /// deadlock with a reader that goes on to write, and keeps that table's writers waiting. It
-    /// therefore waits only for readers that its change would otherwise fail.
+    /// therefore waits only for readers that its change would otherwise fail, and
+    /// [defers][DeferredReaders] the wait for the others.
     private Claim.State waitFor(LockTag relation) {
         if (!mayBlockWriters()) {
             return Claim.State.AWAITING_READERS;
         }
-        return outdatesReads || locks.holds(relation, TableLockMode.ROW_EXCLUSIVE)
-                ? Claim.State.AWAITING_ALL
+        if (outdatesReads || locks.holds(relation, TableLockMode.ROW_EXCLUSIVE)) {
+            return Claim.State.AWAITING_ALL;
+        }
+        return ClusterFeature.DEFERRED_READER_WAITS.isActive(manager.env())
+                ? Claim.State.DEFERRING
                 : Claim.State.WAITING;
     }
 
@@ -441,6 +478,7 @@ public final class SchemaLocks {
     /// Before a DDL statement reads tables at the transaction's current snapshot: makes sure that their
     /// descriptors are those of that snapshot.
     public void admitReads(Collection<TableDescriptor> tables) {
+        deferred.noteRowsUsed(tables);
         Set<Long> oids = committed(oidsOf(tables));
         takenOver.forEach(oids::remove);
         if (oids.isEmpty()) {

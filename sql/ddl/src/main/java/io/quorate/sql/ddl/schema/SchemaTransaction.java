@@ -196,6 +196,7 @@ public final class SchemaTransaction {
         } finally {
             isInStatement = false;
             unchanged.clear();
+            locks.deferred().endStatement();
             if (!isDone) {
                 rollbackTo(mark);
             }

@@ -20,6 +20,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,6 +61,11 @@ public final class StorageChanges {
     /// Records that the transaction changes rows of a table, in columns that others may have read.
     public void noteWritten(long table) {
         written.add(table);
+    }
+
+    /// Returns the tables whose rows the transaction has changed, as [#noteWritten] records them.
+    public Set<Long> written() {
+        return Collections.unmodifiableSet(written);
     }
 
     /// Sets [TableDescriptor#rowsChangedIn] of the tables that the transaction has both written and altered under an exclusive

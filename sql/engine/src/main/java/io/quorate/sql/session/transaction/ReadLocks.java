@@ -310,7 +310,7 @@ public final class ReadLocks {
 
     /// Whether the relation's name still leads to the rows that were read, apart from ordinary writes. A materialized view is
     /// expected to lag, so a refresh does not count.
-    private static boolean isCurrent(Relation read, @Nullable Relation newest) {
+    static boolean isCurrent(Relation read, @Nullable Relation newest) {
         if (newest == null
                 || !newest.name().equals(read.name())
                 || !newest.schema().equals(read.schema())) {

@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -28,10 +29,14 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the statements of a session's transaction consistent with concurrent schema changes. A
@@ -354,6 +359,8 @@ public final class SchemaGuard {
             }
             noteReads(bound, read);
             noteLockedReads(bound, plan);
+            noteRowsUsed(physical.access().scanned());
+            noteRowsUsed(reached);
             if (active.changesSchema() && !isBackfill(plan)) {
                 noteChangedRows(reached);
             }
@@ -390,6 +397,53 @@ public final class SchemaGuard {
                                 committed.positionOf(own.columns().get(position).id()) < 0);
     }
 
+    private void noteRowsUsed(List<TableDescriptor> tables) {
+        SchemaTransaction own = active.changes();
+        if (own != null) {
+            own.locks().deferred().noteRowsUsed(tables);
+        }
+    }
+
+    /// Waits for the readers that the transaction has passed, if the plan changes what they have read.
+    /// The caller holds the plan's locks, and takes its snapshot afterwards.
+    public void awaitOutdatedReaders(CompiledPlan plan) {
+        SchemaTransaction own = active.changes();
+        if (own != null && !own.locks().deferred().relations().isEmpty() && !isBackfill(plan)) {
+            List<TableDescriptor> written = writtenAmong(plan.physical().changedTables());
+            awaitReaders(own, written.stream().map(TableDescriptor::oid).toList());
+        }
+    }
+
+    /// Waits for the passed readers whose reads were outdated in a way that no statement foresaw, as by
+    /// the action of a foreign key or by an exchange of column names.
+    void awaitOutdatedReadersAtCommit() {
+        SchemaTransaction own = active.changes();
+        if (own != null && !own.locks().deferred().relations().isEmpty()) {
+            awaitReaders(own, own.storageChanges().written());
+        }
+    }
+
+    /// @param written the tables whose rows change. Those count for their ancestors too
+    private void awaitReaders(SchemaTransaction own, Collection<Long> written) {
+        Schema known = own.known();
+        Set<Long> outdated = new LinkedHashSet<>();
+        for (long oid : written) {
+            TableDescriptor table = known.table(oid);
+            if (table != null) {
+                Stream.concat(Stream.of(table), Hierarchy.ancestors(table, known).stream())
+                        .filter(own::hasChanged)
+                        .forEach(each -> outdated.add(each.oid()));
+            }
+        }
+        for (long oid : own.locks().deferred().relations()) {
+            TableDescriptor committed = schemas.catalog().table(oid);
+            if (committed != null && !ReadLocks.isCurrent(committed, own.catalog().table(oid))) {
+                outdated.add(oid);
+            }
+        }
+        var _ = own.locks().awaitReadersOf(outdated);
+    }
+
     private void noteChangedRows(List<TableDescriptor> reached) {
         SchemaTransaction own = active.changes();
         if (own != null) {
@@ -404,6 +458,7 @@ public final class SchemaGuard {
                 isValidAtSnapshot(bound, shared(bound, scanned), List.of(), List.of(), transaction);
         if (isValid) {
             noteReads(bound, scanned);
+            noteRowsUsed(scanned);
         } else {
             restartIfInSchemaChange();
         }
@@ -502,6 +557,7 @@ public final class SchemaGuard {
         locks.fence();
         List<TableDescriptor> written = noteWritten(bound, reached);
         noteChangedRows(reached);
+        noteRowsUsed(reached);
         if (fixed != null && !fixed.covers(written, false)) {
             throw SchemaPin.schemaChanged();
         }

@@ -232,6 +232,135 @@ class ReaderWaitsTest {
     }
 
     @Test
+    void aPassedReaderWritesItsTableBeforeTheStatementThatOutdatesIt() {
+        migration.run(
+                "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW;END'");
+        for (boolean writesEarly : List.of(false, true)) {
+            for (String change :
+                    List.of(
+                            "ALTER TABLE t ADD x int NOT NULL DEFAULT 1",
+                            "ALTER TABLE t ADD x int REFERENCES u; COMMENT ON COLUMN t.x IS 'new'",
+                            "ALTER TABLE t ADD x int; CREATE OR REPLACE TRIGGER keep BEFORE UPDATE ON t"
+                                    + " FOR EACH ROW EXECUTE FUNCTION keep()")) {
+                for (String doubling :
+                        List.of(
+                                "UPDATE t SET n = n * 2",
+                                "DO 'BEGIN UPDATE t SET n = n * 2;END'",
+                                "ALTER TABLE t ALTER n TYPE bigint USING n * 2")) {
+                    String label = change + "; " + doubling + "; early: " + writesEarly;
+                    reader.run("BEGIN; TABLE t");
+                    assertThat(atOnce(migration, "BEGIN; UPDATE u SET n = 1; " + change)).isEmpty();
+                    String writes = "UPDATE t SET n = 5; INSERT INTO t VALUES (2, 6); COMMIT";
+                    other.send("UPDATE t SET n = n + 1");
+                    if (writesEarly) {
+                        reader.send(writes);
+                        assertThat(reader.endsWithin(Duration.ofSeconds(1))).as(label).isFalse();
+                    }
+                    migration.send(doubling + "; COMMIT");
+                    if (!writesEarly) {
+                        assertThat(migration.endsWithin(Duration.ofSeconds(2))).as(label).isFalse();
+                        reader.send(writes);
+                    }
+                    assertThat(List.of(reader.answer(), migration.answer(), other.answer()))
+                            .as(label)
+                            .containsOnly("");
+                    assertThat(other.ask("SELECT n FROM t ORDER BY id"))
+                            .as(label)
+                            .isEqualTo("11, 13");
+                    migration.run("ALTER TABLE t DROP x; DELETE FROM t WHERE id = 2");
+                }
+            }
+        }
+    }
+
+    @Test
+    void aPassedReaderCannotChangeRowsThatTheMigrationHasUsed() {
+        migration.run(
+                "CREATE DOMAIN small AS int; ALTER TABLE t ADD s small; CREATE TABLE child (t int)");
+        for (String use :
+                List.of(
+                        "SELECT count(*) FROM t",
+                        "UPDATE t SET x = 1",
+                        "CREATE TABLE copy AS TABLE t",
+                        "INSERT INTO log SELECT n FROM t",
+                        "ALTER TABLE t ADD CHECK (n < 9)",
+                        "ALTER TABLE t ALTER n SET NOT NULL",
+                        "ALTER TABLE t ADD y int DEFAULT 1 REFERENCES u",
+                        "ALTER TABLE t ADD y small",
+                        "ALTER DOMAIN small ADD CHECK (VALUE < 9)",
+                        "ALTER TABLE child ADD FOREIGN KEY (t) REFERENCES t",
+                        "CREATE INDEX ON t (n)",
+                        "LOCK t IN SHARE MODE")) {
+            reader.run("BEGIN; TABLE t");
+            migration.ask("BEGIN; UPDATE u SET n = 1; ALTER TABLE t ADD x int; " + use);
+            migration.send("UPDATE t SET n = 1");
+            assertThat(migration.endsWithin(Duration.ofSeconds(2))).as(use).isFalse();
+            reader.send("INSERT INTO t VALUES (2, 9); COMMIT");
+            assertThat(migration.answer()).as(use).isEmpty();
+            assertThat(migration.ask("SELECT count(*) FROM t")).as(use).isEqualTo("1");
+            assertThat(reader.endsWithin(Duration.ofSeconds(1))).as(use).isFalse();
+            migration.run("ROLLBACK");
+            assertThat(reader.answer()).as(use).isEmpty();
+            reader.run("DELETE FROM t WHERE id = 2");
+        }
+    }
+
+    @Test
+    void aMigrationWithAnOldSnapshotLetsAPassedReaderWriteOnlyOtherTables() {
+        reader.run("BEGIN; TABLE t");
+        migration.send(
+                "BEGIN ISOLATION LEVEL REPEATABLE READ; UPDATE u SET n = 1; ALTER TABLE t ADD x int"
+                        + "; UPDATE t SET n = 1; COMMIT");
+        assertThat(migration.endsWithin(Duration.ofSeconds(2))).isFalse();
+        assertThat(atOnce(reader, "INSERT INTO log VALUES (1)")).isEmpty();
+        assertThat(reader.ask("INSERT INTO t VALUES (2, 0); COMMIT")).isEqualTo("ERROR 40001");
+        assertThat(migration.answer()).isEmpty();
+    }
+
+    @Test
+    void aReaderOfTwoPassedTablesWritesBoth() {
+        reader.run("BEGIN; TABLE t; TABLE u");
+        migration.send(
+                "BEGIN; INSERT INTO log VALUES (1); ALTER TABLE u ADD x int; ALTER TABLE t ADD x int"
+                        + "; UPDATE t SET n = n * 2; COMMIT");
+        assertThat(migration.endsWithin(Duration.ofSeconds(2))).isFalse();
+        assertThat(atOnce(reader, "UPDATE t SET n = 3; UPDATE u SET n = 4; COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+        assertThat(reader.ask("SELECT t.n, u.n FROM t, u")).isEqualTo("6|4");
+    }
+
+    @Test
+    void theCommitWaitsForAReaderThatNoStatementForesaw() {
+        beginCycle("UPDATE u SET n = 1", "ALTER TABLE t RENAME n TO m; ALTER TABLE t ADD n int");
+        assertThat(atOnce(reader, "UPDATE t SET n = 7; COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+        assertThat(reader.ask("SELECT m FROM t")).isEqualTo("7");
+    }
+
+    @Test
+    void anIdleReaderDelaysOneOfTheStatementsThatOutdateIt() {
+        reader.run("BEGIN; TABLE t");
+        String file =
+                "BEGIN; UPDATE u SET n = 1; ALTER TABLE t ALTER n SET DEFAULT 1; UPDATE t SET n = 1";
+        migration.send(file + "; DELETE FROM t; COMMIT");
+        assertThat(answerAfter(migration, DEFAULT_SECONDS)).isEmpty();
+        assertThat(atOnce(migration, file + "; COMMIT")).isEmpty();
+        assertThat(reader.ask("INSERT INTO log VALUES (1)")).isEqualTo("ERROR 40001");
+    }
+
+    @Test
+    void aMigrationWhoseSecondWaitFailedCommitsNothing() {
+        reader.run("BEGIN; TABLE t");
+        migration.run("BEGIN; UPDATE u SET n = 1; ALTER TABLE t ADD x int; SAVEPOINT s");
+        migration.send("SET lock_timeout = '5s'; UPDATE t SET n = 1");
+        assertThat(migration.endsWithin(Duration.ofSeconds(1))).isFalse();
+        reader.run("UPDATE t SET n = 2");
+        assertThat(migration.answer()).isEqualTo("ERROR 55P03");
+        assertThat(migration.ask("ROLLBACK TO s; COMMIT")).isEqualTo("ERROR 40001");
+        assertThat(reader.ask("COMMIT; TABLE t")).isEqualTo("1|2");
+    }
+
+    @Test
     void aNewTableOfAChangeDoesNotCountAsHeld() {
         beginCycle(
                 "CREATE TABLE fresh (id serial, v int); INSERT INTO fresh (v) VALUES (1)",

@@ -288,9 +288,7 @@ enum Difference implements Explanation {
         if (event.step().kind() == Kind.QUERY) {
             return isOutdated && waitedInFunction(event);
         }
-        if (!deadlocks(oracle)
-                && !isPassedByWriter(history, event)
-                && history.before(event).noneMatch(Difference::waitedInFunction)) {
+        if (!deadlocks(oracle) && history.before(event).noneMatch(Difference::waitedInFunction)) {
             return false;
         }
         if (event.step().kind() == Kind.BOUNDARY) {
