@@ -24,10 +24,12 @@ final class EngineMonitor {
     private final DiskReserve reserve;
     private final Runnable onLowDisk;
     private final LongAdder stalls;
+    private final LongAdder compacted;
     private final Periodic loop;
     private volatile Health health = Health.OK;
     private volatile double backlog;
     private boolean wasLow;
+    private long compactedBytes;
 
     /// @param onLowDisk called when only the reserve is left
     EngineMonitor(Env env, StorageEngine engine, DiskReserve reserve, Runnable onLowDisk) {
@@ -37,6 +39,7 @@ final class EngineMonitor {
         loop = new Periodic(env, "region-monitor", Option.PLATFORM_THREAD);
         this.engine = engine;
         stalls = env.metrics().counter("quorate_region_write_stalls_total");
+        compacted = env.metrics().counter("quorate_region_compacted_bytes_total");
         env.metrics()
                 .gauge("quorate_region_write_backlog_percent", () -> Math.round(100 * backlog));
     }
@@ -76,6 +79,9 @@ final class EngineMonitor {
     private void poll() {
         Health now = engine.health();
         backlog = engine.backlog();
+        long compactedBefore = compactedBytes;
+        compactedBytes = engine.compactedBytes();
+        compacted.add(compactedBytes - compactedBefore);
         reserve.update(
                 new DiskReserve.Demand(
                         engine.unflushedBytes(), now == Health.DISK_FULL, engine.hasGarbage()));

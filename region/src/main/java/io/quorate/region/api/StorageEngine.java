@@ -55,6 +55,11 @@ public interface StorageEngine extends Closeable {
             @Nullable ByteSlice upper,
             Promise<Boolean> cancelled) {}
 
+    /// Returns the bytes that flushes and compactions have written since the engine was opened.
+    default long compactedBytes() {
+        return 0;
+    }
+
     /// How much disk space the next flush needs, at most.
     default long unflushedBytes() {
         return 0;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -34,6 +35,7 @@ import org.rocksdb.HyperClockCache;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
 import org.rocksdb.PerfLevel;
+import org.rocksdb.RateLimiter;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -69,6 +71,8 @@ public final class RocksEngine implements StorageEngine {
     private final RocksDB db;
     private final EngineErrors errors;
     private final WriteBacklog backlog;
+    private final RateLimiter backgroundWrites;
+    private final List<LevelShape> shapes;
     private final Options forFiles;
     private final Options forUnfilteredFiles;
     private final AtomicLong ingestFiles = new AtomicLong();
@@ -106,7 +110,10 @@ public final class RocksEngine implements StorageEngine {
             EngineErrors errors,
             WriteBacklog backlog,
             RocksTuning tuning,
-            Options forFiles) {
+            RateLimiter backgroundWrites,
+            Options forFiles)
+            throws RocksDBException {
+        this.backgroundWrites = backgroundWrites;
         this.errors = errors;
         this.backlog = backlog;
         this.forFiles = forFiles;
@@ -135,6 +142,12 @@ public final class RocksEngine implements StorageEngine {
                                         errors.home()::freeBytes,
                                         () -> isStopping));
         families = own(owned, new ColumnFamilies(db, errors.home(), handles, history, opener));
+        // The other families hold short-lived data, and the history has no filters.
+        shapes =
+                List.of(
+                        new LevelShape(db, handle(ColumnFamily.WRITE), backlog, tuning),
+                        new LevelShape(db, handle(ColumnFamily.DEFAULT), backlog, tuning));
+        adjustShapes();
         // RocksDB shares a batch's insert hint between a memtable's keys and its range deletions.
         // The hint is safe only while no batch holds both, so each range is deleted on its own.
         unlogged =
@@ -177,6 +190,12 @@ public final class RocksEngine implements StorageEngine {
     }
 
     static RocksEngine open(Path directory, long memoryBytes, RocksTuning tuning) {
+        return open(directory, memoryBytes, tuning, () -> directory.toFile().getTotalSpace());
+    }
+
+    /// @param diskBytes returns the size of the disk, once the directory exists
+    static RocksEngine open(
+            Path directory, long memoryBytes, RocksTuning tuning, LongSupplier diskBytes) {
         EngineDirectory home = new EngineDirectory(directory);
         home.prepare();
         home.loadLibrary();
@@ -184,14 +203,15 @@ public final class RocksEngine implements StorageEngine {
         List<AutoCloseable> owned = new ArrayList<>();
         try {
             DBOptions options = own(owned, tuning.newDatabaseOptions());
-            options.setRateLimiter(own(owned, tuning.newRateLimiter()));
+            RateLimiter limiter = own(owned, tuning.newRateLimiter());
+            options.setRateLimiter(limiter);
             // A search costs 6.5 µs with it and 8.7 with an LRUCache, which locks for each block.
             Cache cache = own(owned, new HyperClockCache(memoryBytes, 0, -1, false));
             // Memtables are charged to the cache, which evicts blocks for them.
             options.setWriteBufferManager(
                     own(owned, new WriteBufferManager(memoryBytes / 2, cache)));
             WriteBacklog backlog =
-                    new WriteBacklog(memoryBytes, directory.toFile().getTotalSpace());
+                    new WriteBacklog(memoryBytes, diskBytes.getAsLong());
             BloomFilter bloom = own(owned, new BloomFilter(BLOOM_BITS, false));
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
             for (ColumnFamily family : ColumnFamily.values()) {
@@ -213,7 +233,7 @@ public final class RocksEngine implements StorageEngine {
                             owned,
                             RocksTuning.newFileOptions(
                                     options, descriptors.getFirst().getOptions()));
-            return new RocksEngine(db, handles, history, owned, errors, backlog, tuning, forFiles);
+            return new RocksEngine(db, handles, history, owned, errors, backlog, tuning, limiter, forFiles);
         } catch (RocksDBException e) {
             closeAll(owned);
             throw errors.of("open", e);
@@ -354,10 +374,27 @@ public final class RocksEngine implements StorageEngine {
             }
             // Idle iterators keep the replaced files.
             freeIdle();
+            adjustShapes();
         } catch (RocksDBException e) {
             if (!isStopping) {
                 throw failed("compact", e);
             }
+        } finally {
+            leave();
+        }
+    }
+
+    private void adjustShapes() throws RocksDBException {
+        for (LevelShape shape : shapes) {
+            shape.adjust(errors.home().freeBytes());
+        }
+    }
+
+    @Override
+    public long compactedBytes() {
+        enter();
+        try {
+            return backgroundWrites.getTotalBytesThrough();
         } finally {
             leave();
         }

@@ -17,7 +17,7 @@ import org.rocksdb.RateLimiterMode;
 
 /// RocksDB's options for a machine with so many processors. [WriteBacklog] adds those that follow memory and disk.
 ///
-/// @param level0Files the number of files in level 0 at which rows are compacted
+/// @param level0Files the number of files in level 0 at which rows are compacted; see also [LevelShape]
 record RocksTuning(int processors, int openFilesMax, int level0Files) {
     /// RocksDB's default.
     static final int LEVEL0_FILES = 4;
@@ -83,8 +83,9 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
     }
 
     /// Flushes and compactions at once. RocksDB gives a quarter to flushes, and runs several compactions only when behind.
+    /// At least two compactions may run, so that level 0 need not wait for a deep one.
     int backgroundJobs() {
-        return Math.clamp(processors / 2, 2, 16);
+        return Math.clamp(processors / 2, 3, 16);
     }
 
     /// The threads of one large compaction.

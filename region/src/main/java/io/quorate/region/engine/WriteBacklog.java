@@ -34,9 +34,7 @@ record WriteBacklog(long memoryBytes, long diskBytes) {
     ColumnFamilyOptions limit(ColumnFamilyOptions options) {
         return options.setWriteBufferSize(memtableBytes())
                 .setMaxWriteBufferNumber(FLUSHING_FULL + 2)
-                // Each compaction of level 0 rewrites the base level, so that is kept about as
-                // small.
-                .setMaxBytesForLevelBase(Math.max(2 * fileBytes(), memtableBytes()))
+                .setMaxBytesForLevelBase(baseLevelBytes())
                 .setTargetFileSizeBase(fileBytes())
                 .setTargetFileSizeMultiplier(hasLargeDisk() ? 2 : 1)
                 .setLevel0SlowdownWritesTrigger(4 * LEVEL0_FILES_FULL)
@@ -77,7 +75,12 @@ record WriteBacklog(long memoryBytes, long diskBytes) {
                 : Math.clamp(diskBytes / 128, FILE_BYTES_MIN, FILE_BYTES_MAX);
     }
 
-    private long memtableBytes() {
+    /// Returns the size of the base level, unless [LevelShape] has widened it.
+    long baseLevelBytes() {
+        return Math.max(2 * fileBytes(), memtableBytes());
+    }
+
+    long memtableBytes() {
         return Math.min(hasLargeDisk() ? MEMTABLE_BYTES_MAX : 2 * fileBytes(), memoryBytes / 8);
     }
 

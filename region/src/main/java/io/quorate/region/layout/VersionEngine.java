@@ -425,6 +425,11 @@ public final class VersionEngine implements StorageEngine {
     }
 
     @Override
+    public long compactedBytes() {
+        return stored.compactedBytes();
+    }
+
+    @Override
     public long unflushedBytes() {
         return stored.unflushedBytes();
     }
