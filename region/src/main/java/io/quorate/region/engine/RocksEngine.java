@@ -210,8 +210,7 @@ public final class RocksEngine implements StorageEngine {
             // Memtables are charged to the cache, which evicts blocks for them.
             options.setWriteBufferManager(
                     own(owned, new WriteBufferManager(memoryBytes / 2, cache)));
-            WriteBacklog backlog =
-                    new WriteBacklog(memoryBytes, diskBytes.getAsLong());
+            WriteBacklog backlog = new WriteBacklog(memoryBytes, diskBytes.getAsLong());
             BloomFilter bloom = own(owned, new BloomFilter(BLOOM_BITS, false));
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
             for (ColumnFamily family : ColumnFamily.values()) {
@@ -233,7 +232,8 @@ public final class RocksEngine implements StorageEngine {
                             owned,
                             RocksTuning.newFileOptions(
                                     options, descriptors.getFirst().getOptions()));
-            return new RocksEngine(db, handles, history, owned, errors, backlog, tuning, limiter, forFiles);
+            return new RocksEngine(
+                    db, handles, history, owned, errors, backlog, tuning, limiter, forFiles);
         } catch (RocksDBException e) {
             closeAll(owned);
             throw errors.of("open", e);

@@ -1,6 +1,7 @@
 package io.quorate.region.maintenance;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Priority;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
@@ -26,6 +27,10 @@ final class ReplicaChecksum {
     private static final int RECORDS_PER_STEP = 2_048;
 
     private final Checkpoint data;
+
+    /// Finds long values in the order of their records. Unlike lookups, its steps fill no cache.
+    private final Cursor values;
+
     private final BooleanSupplier goesOn;
     private final MessageDigest digest;
     private final ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
@@ -34,9 +39,9 @@ final class ReplicaChecksum {
     /// The last key whose newest change up to `collected` was met.
     private @Nullable ByteSlice settled;
 
-    /// @param goesOn asked every few thousand records; it may rest meanwhile
-    ReplicaChecksum(Checkpoint data, BooleanSupplier goesOn) {
+    private ReplicaChecksum(Checkpoint data, Cursor values, BooleanSupplier goesOn) {
         this.data = data;
+        this.values = values;
         this.goesOn = goesOn;
         try {
             digest = MessageDigest.getInstance("SHA-256");
@@ -45,8 +50,18 @@ final class ReplicaChecksum {
         }
     }
 
-    /// Null if it was stopped. Throws [io.quorate.common.codec.CorruptBytes] at a record that cannot be decoded.
-    @Nullable ByteSlice compute() {
+    /// Computes the checksum as bulk work, and returns null if it was stopped. Throws
+    /// [io.quorate.common.codec.CorruptBytes] at a record that cannot be decoded.
+    ///
+    /// @param goesOn asked every few thousand records; it may rest meanwhile
+    static @Nullable ByteSlice compute(Checkpoint data, BooleanSupplier goesOn) {
+        KeyRange stored = FamilyRanges.of(Family.DEFAULT, data.range());
+        try (Cursor values = data.snapshot().cursor(Family.DEFAULT, stored.start(), stored.end())) {
+            return Priority.BULK.call(new ReplicaChecksum(data, values, goesOn)::addAll);
+        }
+    }
+
+    private @Nullable ByteSlice addAll() {
         return walk(Family.LOCK, this::addLocks) && walk(Family.WRITE, this::addRecord)
                 ? ByteSlice.wrap(digest.digest())
                 : null;
@@ -105,7 +120,9 @@ final class ReplicaChecksum {
     }
 
     private void addLongValue(ByteSlice key, Timestamp start) {
-        add(data.snapshot().get(Family.DEFAULT, VersionKey.encode(key, start)));
+        ByteSlice valueKey = VersionKey.encode(key, start);
+        values.seek(valueKey);
+        add(values.valid() && values.key().equals(valueKey) ? values.value() : null);
     }
 
     private void add(@Nullable ByteSlice bytes) {

@@ -238,7 +238,7 @@ public final class StoreMaintenance {
         private void compute(Checkpoint data) {
             try {
                 workingSinceNanos = env.clock().nanos();
-                ByteSlice checksum = new ReplicaChecksum(data, this::rest).compute();
+                ByteSlice checksum = ReplicaChecksum.compute(data, this::rest);
                 if (checksum != null) {
                     result.complete(new Reply(Status.DONE, checksum));
                 }

@@ -12,18 +12,14 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The size of one replica: the bytes of its versions' keys and values. It is the engine's estimate, or the result of
-/// the last scan, plus what was written since. Nothing of it is stored.
+/// the last search for split keys, plus what was written since. Nothing of it is stored.
 public final class RegionSize {
-    /// One scan ends after so many split keys; the rest is the next region's business.
-    private static final int KEYS_MAX = 16;
-
     /// So much is counted of a region from which nothing was removed since it was opened.
     private static final long FIRST_COUNT_BYTES = 64 << 10;
 
@@ -202,8 +198,8 @@ public final class RegionSize {
         }
     }
 
-    /// Keys that cut the region into parts of half of `bytesMax`; none unless it is larger. Scans the region when
-    /// it seems so, and after a scan in vain not before a quarter of `bytesMax` was written.
+    /// Keys that cut the region into parts of half of `bytesMax`; none unless it is larger. Searches the region when
+    /// it seems so, and after a search in vain not before a quarter of `bytesMax` was written.
     public List<ByteSlice> splitKeys(Supplier<KeyRange> region, long bytesMax, KeyGroups groups) {
         long removalsNow = removals.get();
         long writtenNow = written.get();
@@ -217,49 +213,12 @@ public final class RegionSize {
         if (known.bytes() + grown <= bytesMax || (known.scanned() && grown < bytesMax / 4)) {
             return List.of();
         }
-        List<ByteSlice> keys = new ArrayList<>();
-        long bytes = scan(range, bytesMax / 2, groups, keys);
-        if (bytes > bytesMax && !keys.isEmpty()) {
-            return keys;
+        SplitSearch.Result found = SplitSearch.run(engine, range, bytesMax / 2, groups);
+        if (found.bytes() > bytesMax && !found.keys().isEmpty()) {
+            return found.keys();
         }
-        measure = new Measure(bytes, true, removalsNow, writtenNow);
+        measure = new Measure(found.bytes(), true, removalsNow, writtenNow);
         return List.of();
-    }
-
-    /// Adds a key after each `partBytes`, never among the versions of one key. Returns the bytes seen.
-    private long scan(KeyRange range, long partBytes, KeyGroups groups, List<ByteSlice> keys) {
-        long total = 0;
-        Cutter cutter = new Cutter(groups, partBytes);
-        try (EngineSnapshot snapshot = engine.snapshot();
-                Cursor records = snapshot.cursor(Family.WRITE, lower(range), upper(range));
-                Cursor values = snapshot.cursor(Family.DEFAULT, lower(range), upper(range))) {
-            records.seekToFirst();
-            values.seekToFirst();
-            while (records.valid() || values.valid()) {
-                Cursor next =
-                        !values.valid()
-                                        || (records.valid()
-                                                && records.key().compareTo(values.key()) < 0)
-                                ? records
-                                : values;
-                ByteSlice key = next.key();
-                long bytes = (long) key.length() + next.value().length();
-                ByteSlice cut = cutter.add(VersionKey.userKey(key), bytes);
-                if (cut != null) {
-                    keys.add(cut);
-                    if (keys.size() == KEYS_MAX) {
-                        return total;
-                    }
-                }
-                total += bytes;
-                next.next();
-                Cancellation.step();
-            }
-        }
-        if (cutter.bytes() < partBytes / 2 && keys.size() > 1) {
-            keys.removeLast();
-        }
-        return total;
     }
 
     private static ByteSlice lower(KeyRange range) {
