@@ -167,7 +167,8 @@ final class Build {
                                 node.timestamps());
                 if (owner instanceof BuildOwner.Concurrent concurrent) {
                     long rowsMax = Math.max(ROUND_ROWS_MIN, rowsTotal / CONCURRENT_ROUNDS + 1);
-                    concurrent.inSession(() -> scanHere(load, rowsMax, sizes.roundBytes(), job));
+                    long bytesMax = sizes.roundBytes(node.env().disk().freeBytes());
+                    concurrent.inSession(() -> scanHere(load, rowsMax, bytesMax, job));
                 } else {
                     scanHere(load, Long.MAX_VALUE, Long.MAX_VALUE, job);
                 }

@@ -52,7 +52,7 @@ final class ScanPhase {
         // The scans that are under way when the round gets full add to it.
         long window =
                 Math.clamp(
-                        build.sizes().roundBytes() / build.sizes().regionBytes() * build.nodes(),
+                        build.sizes().roundBytesMax() / build.sizes().regionBytes() * build.nodes(),
                         1,
                         build.window());
         for (long i = 0; i < window; i++) {
@@ -164,7 +164,7 @@ final class ScanPhase {
         }
         long fileBytesMax = build.limits().fileQuota().bytesMax();
         isFull |=
-                held >= build.sizes().roundBytes()
+                held >= build.sizes().roundBytes(output.freeBytes())
                         || mergeBytes >= MERGE_BYTES_MAX
                         || (fileBytesMax != FileQuota.UNLIMITED && held >= fileBytesMax / 2);
         if (build.owner() instanceof BuildOwner.Concurrent concurrent) {

@@ -1,11 +1,13 @@
 package io.quorate.sql.exec.backfill;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Tag;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -41,8 +43,11 @@ record ScanTask(
     sealed interface Output {}
 
     /// @param next the first row that was not read; null if none is left
+    /// @param freeBytes of the node's disk; null before [ClusterFeature#BUILD_DISK_SPACE]
     @Tag(1)
-    record Sorted(List<Run> runs, long rows, @Nullable ByteSlice next) implements Output {}
+    record Sorted(
+            List<Run> runs, long rows, @Nullable ByteSlice next, @Added(1) @Nullable Long freeBytes)
+            implements Output {}
 
     /// It stopped at a duplicate, whose error only the session can word.
     @Tag(2)
@@ -99,7 +104,11 @@ record ScanTask(
             rows.read(Long.MAX_VALUE, bytesMax, row -> mapping.addTo(load, row));
             load.finish();
             node.env().metrics().counter("quorate_sql_build_scanned_rows_total").add(rows.rows());
-            return new Sorted(runs.written(), rows.rows(), rows.nextKey());
+            Long freeBytes =
+                    ClusterFeature.BUILD_DISK_SPACE.isActive(node.env())
+                            ? node.env().disk().freeBytes()
+                            : null;
+            return new Sorted(runs.written(), rows.rows(), rows.nextKey(), freeBytes);
         } finally {
             rows.close();
         }
