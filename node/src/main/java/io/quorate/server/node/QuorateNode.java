@@ -221,7 +221,8 @@ public final class QuorateNode implements AutoCloseable {
                             heap.nodes(),
                             // Also where nodes share them: one of those leads most regions.
                             Runtime.getRuntime().availableProcessors(),
-                            limits);
+                            limits,
+                            storage.memoryBytes());
             components.onStop(sql::close);
             drain = new Drain(env, raft, sql, pgServer::get);
             env.network().serve(DrainWire.SERVICE, (_, request) -> drain.take(request));

@@ -58,6 +58,8 @@ import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.lock.ReferenceTableLocks;
 import io.quorate.sql.monitor.ClusterEvents;
 import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.optimize.option.PlannerRule;
+import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.session.Delegates;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.session.audit.LoginAudit;
@@ -76,6 +78,7 @@ import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.internal.NodeTransactions;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -155,13 +158,31 @@ public final class QuorateSql
             int nodes,
             int processors,
             ClientLimits limits) {
+        this(env, transactions, oracle, meta, regions, nodes, processors, limits, Long.MAX_VALUE);
+    }
+
+    /// An engine whose plans allow for tables beyond the cache.
+    ///
+    /// @param cacheBytes the node's storage memory
+    public QuorateSql(
+            Env env,
+            TransactionManager transactions,
+            TimestampOracle oracle,
+            ClusterMeta meta,
+            RegionClient regions,
+            int nodes,
+            int processors,
+            ClientLimits limits,
+            long cacheBytes) {
         this(
                 env,
                 transactions,
                 oracle,
                 meta,
                 regions,
-                new Planner(),
+                new Planner(
+                        Statistics.ANALYZED.withCache(cacheBytes),
+                        EnumSet.allOf(PlannerRule.class)),
                 NodeMemory.ofHeap(nodes, limits.heap()),
                 processors,
                 limits);

@@ -75,7 +75,11 @@ final class FastPath {
         }
         cost =
                 CostModel.indexScan(
-                        read.requireTable(), path, read.isCoveredBy(path, path.rest()), 1);
+                        read.requireTable(),
+                        path,
+                        read.isCoveredBy(path, path.rest()),
+                        1,
+                        CostModel.CACHED_FETCH_ROWS);
         return read.indexScan(path, compiler, 1);
     }
 

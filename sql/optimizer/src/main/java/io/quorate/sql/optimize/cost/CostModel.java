@@ -2,8 +2,11 @@ package io.quorate.sql.optimize.cost;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.statistics.ColumnStatistics;
+import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.optimize.range.AccessPath;
 import io.quorate.sql.optimize.range.TableRead;
+import io.quorate.sql.optimize.statistics.Statistics;
 import java.util.List;
 
 /// The cost of each physical operator, without that of its inputs.
@@ -14,10 +17,17 @@ public final class CostModel {
     /// A full scan first has to find the table's regions.
     private static final double SCAN_ROUND_TRIPS = 2;
 
-    /// Rows read for a secondary index entry, and in addition for the table row behind it.
+    /// Rows read for a secondary index entry, and in addition for a cached table row behind it.
     private static final double ENTRY_ROWS = 1.5;
 
-    private static final double FETCH_ROWS = 2.5;
+    public static final double CACHED_FETCH_ROWS = 2.5;
+
+    /// A row that is not cached costs the rows of its block.
+    private static final double BLOCK_BYTES = 16 << 10;
+
+    /// The most rows that a block counts for. An index may follow the order of its table, which
+    /// statistics do not show, and then the fetches share their blocks.
+    private static final double BLOCK_ROWS_MAX = 32;
 
     /// Rows read for one key of a lookup join. Keys are sent in batches, so they need no round trip each.
     private static final double PROBE_ROWS = 14;
@@ -95,15 +105,41 @@ public final class CostModel {
         return tableScan(read, sent, columns).plus(Cost.ofCpu(matching * PUSHDOWN_CPU));
     }
 
+    /// Returns the rows read to fetch one row of a table behind an index. They grow with the share
+    /// of the table that the cache cannot hold.
+    public static double fetchRows(TableDescriptor table, Statistics statistics) {
+        TableStatistics analyzed = table.statistics();
+        if (analyzed == null) {
+            return CACHED_FETCH_ROWS;
+        }
+        double storedBytes = ROW_HEADER_BYTES;
+        for (ColumnStatistics column : analyzed.columns()) {
+            storedBytes += column.width() * (1 - column.nullShare());
+        }
+        double cachedShare =
+                Math.min(1, statistics.cacheBytes() / (statistics.rows(table) * storedBytes));
+        return CACHED_FETCH_ROWS
+                + (1 - cachedShare) * Math.min(BLOCK_ROWS_MAX, BLOCK_BYTES / storedBytes);
+    }
+
     /// @param covering whether a secondary index has all columns that are needed
+    /// @param fetchRows see [#fetchRows]
     public static Cost indexScan(
-            TableDescriptor table, AccessPath path, boolean covering, double entries) {
-        return entries(table, path, covering, entries)
+            TableDescriptor table,
+            AccessPath path,
+            boolean covering,
+            double entries,
+            double fetchRows) {
+        return entries(table, path, covering, entries, fetchRows)
                 .plus(new Cost(path.bucketSeeks() * BUCKET_ROWS, 0, 0, 0));
     }
 
     private static Cost entries(
-            TableDescriptor table, AccessPath path, boolean covering, double entries) {
+            TableDescriptor table,
+            AccessPath path,
+            boolean covering,
+            double entries,
+            double fetchRows) {
         double tableBytes = entries * rowBytes(table.columns().size());
         if (path.isClustered()) {
             return new Cost(entries, 0, 1, tableBytes);
@@ -111,22 +147,23 @@ public final class CostModel {
         double entryBytes = entries * rowBytes(path.index().columnIds().size());
         return covering
                 ? new Cost(entries * ENTRY_ROWS, 0, 1, entryBytes)
-                : new Cost(entries * (ENTRY_ROWS + FETCH_ROWS), 0, 2, tableBytes);
+                : new Cost(entries * (ENTRY_ROWS + fetchRows), 0, 2, tableBytes);
     }
 
     /// Reads entries of inverted indexes, and the rows that they lead to.
-    public static Cost termSearch(TableDescriptor table, double entries, double rows) {
+    public static Cost termSearch(
+            TableDescriptor table, double entries, double rows, double fetchRows) {
         return new Cost(
-                entries + rows * FETCH_ROWS,
+                entries + rows * fetchRows,
                 0,
                 2,
                 entries * POSTING_BYTES + rows * rowBytes(table.columns().size()));
     }
 
     /// Searches a vector index, and reads the rows of its candidates.
-    public static Cost vectorSearch(double candidates, int columns) {
+    public static Cost vectorSearch(double candidates, int columns, double fetchRows) {
         return new Cost(
-                candidates * FETCH_ROWS, VECTOR_SEARCH_CPU, 3, candidates * rowBytes(columns));
+                candidates * fetchRows, VECTOR_SEARCH_CPU, 3, candidates * rowBytes(columns));
     }
 
     /// Evaluates those of the conjuncts that an inverted index could have answered. Other filters cost little beside

@@ -10,18 +10,25 @@ import org.jspecify.annotations.Nullable;
 /// A scan of a table or system view. Column pruning moves the filter above it into its [TableRead].
 public final class LogicalScan extends TableScan {
     private final TableRead read;
+    private final double fetchRows;
 
-    LogicalScan(RelOptCluster cluster, RelOptTable table, TableRead read) {
+    LogicalScan(RelOptCluster cluster, RelOptTable table, TableRead read, double fetchRows) {
         super(cluster, cluster.traitSet(), List.of(), table);
         this.read = read;
+        this.fetchRows = fetchRows;
     }
 
     public TableRead read() {
         return read;
     }
 
+    /// Returns the cost of fetching one of the table's rows behind an index, in rows read.
+    public double fetchRows() {
+        return fetchRows;
+    }
+
     public LogicalScan with(TableRead newRead) {
-        return new LogicalScan(getCluster(), table, newRead);
+        return new LogicalScan(getCluster(), table, newRead, fetchRows);
     }
 
     /// The scans of a self-join stay apart, because estimates tell tables apart by their scans.

@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.optimize.statistics.Statistics;
 import java.util.ArrayList;
@@ -74,7 +75,8 @@ public final class ToCalcite {
                         scan.relation(),
                         RexTranslator.of(cluster).types().rowOf(scan.types()),
                         table == null ? SYSTEM_VIEW_ROWS : statistics.rows(table)),
-                read);
+                read,
+                table == null ? 0 : CostModel.fetchRows(table, statistics));
     }
 
     /// Volatile conjuncts become a filter of their own that no rule moves. Above a scan it also keeps the

@@ -9,6 +9,27 @@ public interface Statistics {
     /// About how many rows the table has.
     double rows(TableDescriptor table);
 
+    /// Returns how many bytes of rows a node can cache. By default every table fits.
+    default long cacheBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /// Returns these statistics for a node with a cache of the given size.
+    default Statistics withCache(long bytes) {
+        Statistics known = this;
+        return new Statistics() {
+            @Override
+            public double rows(TableDescriptor table) {
+                return known.rows(table);
+            }
+
+            @Override
+            public long cacheBytes() {
+                return bytes;
+            }
+        };
+    }
+
     /// For tables that were never analysed.
     double ROWS = 1000;
 

@@ -57,7 +57,8 @@ public record VectorScan(LogicalScan scan, VectorPath path) implements PhysicalO
         double candidates =
                 SearchEffort.DEFAULT.candidates(
                         Metadata.rows(scan) * required.fraction() / selectivity);
-        Cost search = CostModel.vectorSearch(Math.min(tableRows, candidates), columns);
+        Cost search =
+                CostModel.vectorSearch(Math.min(tableRows, candidates), columns, scan.fetchRows());
         return candidates > SearchEffort.CANDIDATES_MAX
                         || (required.fraction() == 1 && bounds.isEmpty())
                 ? search.plus(CostModel.tableScan(tableRows, tableRows, columns))

@@ -49,13 +49,16 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
         List<Expr> evaluated = new ArrayList<>(path.rest());
         if (search == null || path.isUnion()) {
             rows = entries(scan, path, firstSlot) * fraction;
-            cost = CostModel.indexScan(table, path, covering, rows);
+            cost = CostModel.indexScan(table, path, covering, rows, scan.fetchRows());
         }
         if (search != null) {
             double tableRows = scan.getTable().getRowCount();
             double entries = search.sorted() + (search.entries() - search.sorted()) * fraction;
             double found = Math.max(1, tableRows * search.rows()) * fraction;
-            cost = cost.plus(CostModel.termSearch(table, tableRows * entries, found));
+            cost =
+                    cost.plus(
+                            CostModel.termSearch(
+                                    table, tableRows * entries, found, scan.fetchRows()));
             rows += found;
             evaluated.addAll(search.isExact() ? List.of() : path.rechecked());
         }
