@@ -15,6 +15,7 @@ import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.Converted;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.replica.RegionReplica.Checkpoint;
 import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
@@ -40,7 +41,10 @@ class ReplicaChecksumTest {
             StorageEngine engine = Converted.withGenerations(rocks);
             write(engine, dataBytes / valueBytes, valueBytes);
             engine.flush();
-
+        }
+        // Opened again, because the memtables count as cached until they are freed.
+        try (RocksEngine rocks = RocksEngine.open(directory, 512 << 20)) {
+            StorageEngine engine = new VersionEngine(rocks);
             assertThat(CacheUse.bytesAddedBy(rocks, () -> assertThat(checksum(engine)).isNotNull()))
                     .isLessThan(dataBytes / 10);
         }
