@@ -15,8 +15,7 @@ public final class ShortValue {
     /// them back and delete them.
     public static final int BULK_BYTES_MAX = 1 << 10;
 
-    /// The limit in a replaced version that a log entry carries, from cluster version 6. Each replica
-    /// reads a longer one itself, which costs less than sending it.
+    /// The limit in a replaced version that a log entry carries at cluster version 6.
     public static final int REPLACED_BYTES_MAX = 1 << 10;
 
     /// The limit in stored write records: 8 KiB of columns, and room for the row's header.
@@ -39,9 +38,9 @@ public final class ShortValue {
         return in.getBoolean() ? in.getBytes() : null;
     }
 
-    /// Returns whether a store may have a copy in DEFAULT of the value inside a replaced version. A
-    /// version that a log entry carried has its value inside, wherever this store kept that.
-    public static boolean mayAlsoBeInDefault(ByteSlice inline) {
-        return !fits(inline) && inline.length() <= REPLACED_BYTES_MAX;
+    /// Returns whether one store may have a value inside its record, and another in DEFAULT. A store
+    /// may even have both, because a version that a log entry carried has such a value inside.
+    public static boolean mayBeInEitherPlace(ByteSlice value) {
+        return !fits(value) && value.length() <= STORED_BYTES_MAX;
     }
 }

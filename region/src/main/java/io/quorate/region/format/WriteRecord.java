@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// compute are odd. So only transactions with compatible locks can want the same place, and they share a record.
 ///
 /// @param protectedRollback of a ROLLBACK: it must outlive everything else that is known of the
-///     transaction, because a resolver's verdict rests on it
+///     transaction, because a resolver's verdict rests on it. Of a PUT: see [#keptApart]
 /// @param shortValue what a PUT wrote, if it is short enough; otherwise null, and the value stands in
 ///     DEFAULT. Of a LOCK: its receipt, if it has one
 /// @param mode in which the key was locked; the strongest, where there are sharers
@@ -89,6 +89,11 @@ public record WriteRecord(
 
     public WriteRecord withValue(@Nullable ByteSlice value) {
         return new WriteRecord(kind, start, protectedRollback, value, mode, sharers, lastChange);
+    }
+
+    /// Returns this PUT with a mark that no store ever moves its value out of DEFAULT.
+    public WriteRecord keptApart() {
+        return new WriteRecord(kind, start, true, null, mode, sharers, lastChange);
     }
 
     public WriteRecord withLastChange(Timestamp at) {
@@ -163,6 +168,11 @@ public record WriteRecord(
     /// Whether an encoded record is a PUT whose value is in DEFAULT.
     public static boolean refersToValue(ByteSlice bytes) {
         return isPut(bytes) && bytes.get(VALUE_OFFSET) == 0;
+    }
+
+    /// Whether an encoded record is a PUT with the mark of [#keptApart].
+    public static boolean isKeptApart(ByteSlice bytes) {
+        return refersToValue(bytes) && bytes.get(VALUE_OFFSET - 1) != 0;
     }
 
     /// An upper bound on the start timestamps in an encoded record at `at`, all as plain values.

@@ -104,7 +104,7 @@ final class ExpiryScan {
 
     private static boolean mayHaveLongValue(ByteSlice put) {
         ByteSlice inline = WriteRecord.inlineValue(put, 0);
-        return inline == null || ShortValue.mayAlsoBeInDefault(inline);
+        return inline == null || ShortValue.mayBeInEitherPlace(inline);
     }
 
     private void examineValue(ByteSlice versionKey, ByteSlice put) {

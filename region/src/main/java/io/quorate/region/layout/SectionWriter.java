@@ -250,6 +250,9 @@ final class SectionWriter {
 
     /// A PUT with its value from DEFAULT inside, if that is small enough.
     private ByteSlice inlined(ByteSlice bytes) {
+        if (WriteRecord.isKeptApart(bytes)) {
+            return bytes;
+        }
         WriteRecord record = WriteRecord.decode(bytes);
         ByteSlice valueKey = VersionKey.encode(key, record.start());
         List<Write> ofKey = values.subList(firstValue, values.size());
@@ -260,9 +263,7 @@ final class SectionWriter {
                         ? ofBatch
                         : stored.get(Family.DEFAULT, valueKey);
         // Checksums tell a value that a log entry had inline by its length.
-        if (value == null
-                || ShortValue.fits(value)
-                || value.length() > ShortValue.STORED_BYTES_MAX) {
+        if (value == null || !ShortValue.mayBeInEitherPlace(value)) {
             return bytes;
         }
         if (ofBatch == null) {

@@ -13,7 +13,6 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.CachedRows;
 import io.quorate.region.format.FamilyRanges;
 import io.quorate.region.format.LockRecord;
-import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.Version;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
@@ -278,27 +277,13 @@ public final class MvccReader implements AutoCloseable {
         newVersions.add(versionKey);
     }
 
-    /// The versions that a command's changes replace, for its log entry: replicas then need not read them. The keys must stay
-    /// latched until it is applied. Rows with long values are left out.
-    ///
-    /// @return by position in the batch, as [io.quorate.region.layout.KeyedWrites] takes them
-    public List<@Nullable ByteSlice> replacedBy(EngineBatch batch) {
-        if (batch.isEmpty() || !usesSections()) {
-            return List.of();
-        }
-        List<@Nullable ByteSlice> replaced = new ArrayList<>(batch.writes().size());
-        for (EngineBatch.Write write : batch.writes()) {
-            ByteSlice record = write.value();
-            Cancellation.step();
-            replaced.add(
-                    write.family() == Family.WRITE && record != null && WriteRecord.isChange(record)
-                            ? shortPredecessor(write.key())
-                            : null);
-        }
-        return replaced;
+    VersionSnapshot snapshot() {
+        return snapshot;
     }
 
-    private @Nullable ByteSlice shortPredecessor(ByteSlice versionKey) {
+    /// Returns the entry that the command's next change replaces, or no bytes if its key has no row.
+    /// Returns null if the change is not the key's newest.
+    @Nullable ByteSlice predecessor(ByteSlice versionKey) {
         if (versionKey.equals(newVersions.peek())) {
             newVersions.remove();
             return ByteSlice.EMPTY;
@@ -314,13 +299,9 @@ public final class MvccReader implements AutoCloseable {
         if (entry != null && !NewestSection.commit(entry).isBefore(commit)) {
             return null;
         }
-        if (entry == null || WriteRecord.isDeletion(NewestSection.record(entry))) {
-            return ByteSlice.EMPTY;
-        }
-        ByteSlice value = NewestSection.inlineValue(entry);
-        int bytesMax =
-                snapshot.usesGenerations() ? ShortValue.REPLACED_BYTES_MAX : ShortValue.BYTES_MAX;
-        return value != null && value.length() <= bytesMax ? entry : null;
+        return entry == null || WriteRecord.isDeletion(NewestSection.record(entry))
+                ? ByteSlice.EMPTY
+                : entry;
     }
 
     /// Whether files of new records are to be built for the newest section.

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.internal.Deadline;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.EngineBatch;
@@ -12,12 +13,12 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.cache.CachedRows;
 import io.quorate.region.command.DecidedWrites;
 import io.quorate.region.mvcc.DecidedLocks;
+import io.quorate.region.mvcc.LoggedWrites;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.ReadGuard;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -149,8 +150,7 @@ record DecisionCarrier(
             if (carried.isEmpty()) {
                 return null;
             }
-            EngineBatch commits;
-            List<@Nullable ByteSlice> replaced;
+            LoggedWrites logged;
             CachedRows.Reader cached = machine.cache().rows().reader();
             try (EngineSnapshot snapshot = context.engine().snapshot();
                     MvccReader reader =
@@ -158,14 +158,14 @@ record DecisionCarrier(
                 reader.expect(latch.keys(), cached, machine.recordTimes());
                 DecidedWrites decided = DecidedWrites.assume(carried, reader);
                 guard.read(decided.read());
-                commits = decided.followedBy(new EngineBatch());
-                replaced = reader.replacedBy(commits);
+                logged = completed(decided.followedBy(new EngineBatch()), reader);
             }
+            EngineBatch commits = logged.writes();
             if (commits.isEmpty()) {
                 table.remove(carried);
                 return null;
             }
-            Promise<ProposeResult> result = propose.apply(prepend(commits, replaced, entry));
+            Promise<ProposeResult> result = propose.apply(prepend(logged, entry));
             table.setCarrier(latch.keys(), result);
             result.whenDone(fate -> {
                 if (fate instanceof ProposeResult.Applied(_, _, ApplyResult.Written _)) {
@@ -179,13 +179,17 @@ record DecisionCarrier(
         }
     }
 
-    private static RegionEntry prepend(
-            EngineBatch commits, List<@Nullable ByteSlice> replaced, RegionEntry.Write entry) {
+    /// Completes writes for the log, as far as the cluster version allows.
+    LoggedWrites completed(EngineBatch writes, MvccReader reader) {
+        return new LoggedWrites(
+                writes, reader, ClusterFeature.CARRIED_VALUES.isActive(context.env()));
+    }
+
+    private static RegionEntry prepend(LoggedWrites commits, RegionEntry.Write entry) {
         EngineBatch writes = new EngineBatch();
-        writes.writes().addAll(commits.writes());
+        writes.writes().addAll(commits.writes().writes());
         writes.writes().addAll(entry.writes().writes());
-        List<@Nullable ByteSlice> allReplaced = new ArrayList<>(replaced);
-        allReplaced.addAll(Collections.nCopies(commits.writes().size() - replaced.size(), null));
+        List<@Nullable ByteSlice> allReplaced = new ArrayList<>(commits.replaced());
         allReplaced.addAll(entry.replaced());
         return new RegionEntry.Write(entry.epoch(), entry.opensFor(), writes, allReplaced);
     }

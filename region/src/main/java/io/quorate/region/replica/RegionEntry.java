@@ -49,7 +49,7 @@ public sealed interface RegionEntry {
     /// @param opensFor when the transaction started that locks or writes something by this; applied
     ///     when the region's safe point has passed that, it does nothing. Null if it only ends
     ///     something
-    /// @param replaced see [io.quorate.region.mvcc.MvccReader#replacedBy]; empty before cluster version 4
+    /// @param replaced see [io.quorate.region.mvcc.LoggedWrites#replaced]; empty before cluster version 4
     record Write(
             RegionEpoch epoch,
             @Nullable Timestamp opensFor,

@@ -39,6 +39,7 @@ import io.quorate.region.command.VersionFiles;
 import io.quorate.region.command.WriteCommand;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
+import io.quorate.region.mvcc.LoggedWrites;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.LockWaiters;
@@ -494,12 +495,14 @@ final class WritePipeline {
                     return new Judged(ready, outcome, null, DecidedLocks.NONE);
                 }
                 EngineBatch writes = commits.followedBy(outcome.writes());
+                List<@Nullable ByteSlice> replaced = List.of();
+                if (ready.latchesAllKeys()) {
+                    LoggedWrites logged = carrier.completed(writes, reader);
+                    writes = logged.writes();
+                    replaced = logged.replaced();
+                }
                 RegionEntry entry =
-                        new RegionEntry.Write(
-                                epoch,
-                                ready.opensFor(),
-                                writes,
-                                ready.latchesAllKeys() ? reader.replacedBy(writes) : List.of());
+                        new RegionEntry.Write(epoch, ready.opensFor(), writes, replaced);
                 return new Judged(ready, outcome, entry, decided);
             }
         }

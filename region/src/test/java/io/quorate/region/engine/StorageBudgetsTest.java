@@ -28,6 +28,7 @@ import io.quorate.region.layout.KeyedWrites;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeldLocks;
+import io.quorate.region.mvcc.LoggedWrites;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
@@ -157,7 +158,8 @@ class StorageBudgetsTest {
             try (EngineSnapshot before = table.engine.snapshot();
                     MvccReader leader = new MvccReader(before, KeyRange.ALL)) {
                 EngineBatch writes = table.evaluate(table.prewrite(puts, true), before).writes();
-                KeyedWrites keyed = new KeyedWrites(writes, leader.replacedBy(writes));
+                LoggedWrites logged = new LoggedWrites(writes, leader, true);
+                KeyedWrites keyed = new KeyedWrites(logged.writes(), logged.replaced());
 
                 assertThat(table.count(_ -> table.engine.write(List.of(keyed))).operations())
                         .isZero();

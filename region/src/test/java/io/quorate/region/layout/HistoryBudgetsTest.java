@@ -16,6 +16,7 @@ import io.quorate.region.engine.RocksEngine;
 import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.mvcc.LoggedWrites;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.PointReads;
 import io.quorate.region.mvcc.ReadView;
@@ -229,13 +230,13 @@ final class HistoryBudgetsTest {
                     new WriteRecord(kind, start, false, value).encode());
         }
         int getsBefore = gets;
-        List<ByteSlice> replaced;
+        LoggedWrites logged;
         try (VersionSnapshot now = engine.snapshot();
                 MvccReader leader = new MvccReader(now, KeyRange.ALL)) {
-            replaced = leader.replacedBy(batch);
+            logged = new LoggedWrites(batch, leader, true);
         }
         gets = getsBefore;
-        engine.write(List.of(new KeyedWrites(batch, replaced)));
+        engine.write(List.of(new KeyedWrites(logged.writes(), logged.replaced())));
     }
 
     private void collectAll() {

@@ -23,6 +23,7 @@ import io.quorate.region.format.WriteRecord;
 import io.quorate.region.format.WriteRecord.Kind;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.GarbageScan;
+import io.quorate.region.mvcc.LoggedWrites;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
@@ -413,7 +414,7 @@ class VersionEngineTest {
                                         Kind.ROLLBACK)
                                 .get(random.nextInt(6));
                 WriteRecord record =
-                        add(key, kind, List.of(0, 200, 300, 300, 10_000).get(random.nextInt(5)));
+                        add(key, kind, List.of(0, 200, 300, 1_500, 10_000).get(random.nextInt(5)));
                 if (!logged(record).equals(record)) {
                     (random.nextBoolean() ? prewrite : commit)
                             .put(
@@ -429,9 +430,12 @@ class VersionEngineTest {
             apply(() -> engine.write(prewrite));
             try (VersionSnapshot now = engine.snapshot();
                     MvccReader leader = new MvccReader(now, KeyRange.ALL)) {
-                List<ByteSlice> replaced =
-                        random.nextBoolean() ? leader.replacedBy(commit) : List.of();
-                apply(() -> engine.write(List.of(new KeyedWrites(commit, replaced))));
+                LoggedWrites logged = new LoggedWrites(commit, leader, random.nextBoolean());
+                KeyedWrites entry =
+                        random.nextInt(3) == 0
+                                ? KeyedWrites.of(commit)
+                                : new KeyedWrites(logged.writes(), logged.replaced());
+                apply(() -> engine.write(List.of(entry)));
             }
         }
 
@@ -619,15 +623,21 @@ class VersionEngineTest {
                     KeyRange.ALL,
                     (key, bytes) -> {
                         WriteRecord record = WriteRecord.decode(bytes);
+                        ByteSlice value = snapshot.value(VersionKey.userKey(key), record);
+                        if (WriteRecord.isKeptApart(bytes)) {
+                            assertThat(value.length()).isGreaterThan(ShortValue.STORED_BYTES_MAX);
+                        }
+                        WriteRecord whole =
+                                new WriteRecord(
+                                        record.kind(),
+                                        record.start(),
+                                        record.protectedRollback() && !WriteRecord.isPut(bytes),
+                                        value,
+                                        record.mode(),
+                                        record.sharers(),
+                                        record.lastChange());
                         assertThat(
-                                        records.put(
-                                                                key,
-                                                                record.withValue(
-                                                                        snapshot.value(
-                                                                                VersionKey.userKey(
-                                                                                        key),
-                                                                                record)))
-                                                        == null
+                                        records.put(key, whole) == null
                                                 && bytes.equals(snapshot.get(Family.WRITE, key)))
                                 .isTrue();
                     });

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster on RocksDB, which counts what its three stores read.
 final class CountedStores implements AutoCloseable {
@@ -36,6 +37,9 @@ final class CountedStores implements AutoCloseable {
 
     /// RocksDB reads the locks of fewer keys one by one, and of more in one pass of a cursor.
     private static final int LOCKS_IN_ONE_PASS_MIN = 32;
+
+    private static final Set<String> READS =
+            Set.of("get", "getAll", "cursor", "impatientCursor", "countBytes");
 
     private final SimWorld world = new SimWorld(1);
     private final Engines engines = new Engines();
@@ -47,6 +51,9 @@ final class CountedStores implements AutoCloseable {
 
     private int cursorMoves;
     private int rowsRead;
+
+    /// The calls by which appliers have read. Null unless they are being listed.
+    private @Nullable List<String> readsAtApply;
 
     record Connection(Env env, SqlConversation sql) {}
 
@@ -105,6 +112,20 @@ final class CountedStores implements AutoCloseable {
         world.runFor(Duration.ofMillis(300));
     }
 
+    /// Runs a script, and returns the calls by which the stores read while they apply its entries.
+    List<String> readsAtApply(Connection client, String script) {
+        List<String> reads = new ArrayList<>();
+        readsAtApply = reads;
+        count(client, script);
+        readsAtApply = null;
+        return reads;
+    }
+
+    /// Returns the sum of a counter over all nodes.
+    long counted(String metric) {
+        return cluster.everCounted(metric);
+    }
+
     Connection connect(int gateway) {
         Cluster.Node node = cluster.node(new NodeId(gateway));
         return new Connection(node.env(), world.call(node.env(), () -> engines.converse(node)));
@@ -136,6 +157,9 @@ final class CountedStores implements AutoCloseable {
     }
 
     private Object noted(String method, Object[] arguments, Object result) {
+        if (readsAtApply != null && READS.contains(method) && isCalledBy("RegionMachine")) {
+            readsAtApply.add(method + " " + arguments[0]);
+        }
         if (method.equals("get") && arguments[0] != Family.STATE) {
             lookups.add((ByteSlice) arguments[1]);
             noteValue(result);
