@@ -41,12 +41,9 @@ public enum ClusterFeature {
     CTYPE_RULES(6, "the C library's character classes with the order of code points"),
     NUMBERED_MOVES(7, "a deletion that says which of several rows has moved from its key"),
     STORAGE_CLAIMS(7, "a placement rule for storage that no table has yet"),
-<<<<<<< HEAD
     DEFERRED_READER_WAITS(7, "a schema change that waits for its readers at a later statement"),
     BUILD_DISK_SPACE(7, "a report of the free disk space beside a build's runs"),
-=======
     CARRIED_VALUES(7, "a log entry with the long values that its replicas would read"),
->>>>>>> 6162298c8 (region: apply a commit without reading the engine)
     ;
 
     private final int since;
