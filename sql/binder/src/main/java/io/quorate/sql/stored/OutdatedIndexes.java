@@ -2,6 +2,7 @@ package io.quorate.sql.stored;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -28,19 +29,37 @@ public final class OutdatedIndexes {
     public static boolean areUsable(
             TableDescriptor table, ColumnDescriptor column, Expr expression) {
         for (IndexDescriptor index : table.secondary()) {
-            if (index.isValid()
-                    && index.isAbout(column.id())
-                    && (table.computed().isOutdated(index) || isAtRisk(table, index, expression))) {
+            if (index.isAbout(column.id()) && isAvoided(table, index, expression)) {
                 return false;
             }
         }
         return true;
     }
 
+    /// Returns whether [#isAvoided] can hold for an index, judging by its descriptor alone.
+    public static boolean mayBeAvoided(TableDescriptor table, IndexDescriptor index) {
+        return table.builtInsOf(index) < CORRECTED_IN || table.computed().isOutdated(index);
+    }
+
+    /// Returns whether queries avoid an index that has this expression or predicate.
+    public static boolean isAvoided(TableDescriptor table, IndexDescriptor index, Expr expression) {
+        return index.isValid()
+                && (table.computed().isOutdated(index) || isAtRisk(table, index, expression));
+    }
+
     /// Returns whether queries avoid an index for one of its expressions until it has been checked.
     public static boolean isAtRisk(TableDescriptor table, IndexDescriptor index, Expr expression) {
         return table.builtInsOf(index) < CORRECTED_IN
                 && Exprs.any(expression, OutdatedIndexes::isCorrected);
+    }
+
+    /// Returns whether a replaced function or a setting can change the result of a hidden column.
+    /// The stored text decides about functions, since the bound expression may have inlined them.
+    public static boolean canChange(ColumnDescriptor column, Expr expression) {
+        return !Exprs.isImmutable(expression)
+                || printsFloat(expression)
+                || printsBytes(expression)
+                || References.namesRoutine(column.defaultSql());
     }
 
     /// Returns whether the result of an expression can depend on `extra_float_digits`.

@@ -330,6 +330,18 @@ public final class References {
                 : List.of();
     }
 
+    /// Returns whether a stored expression names a user's routine or operator.
+    public static boolean namesRoutine(@Nullable String expression) {
+        return expression != null
+                && expression.contains(BoundSql.SCHEMA)
+                && parse(new Reference.Sql(expression, false)).stream()
+                        .anyMatch(target ->
+                                target instanceof Id id
+                                        && (id.address().classOid() == CommentTarget.ROUTINE
+                                                || id.address().classOid()
+                                                        == CommentTarget.OPERATOR));
+    }
+
     /// The targets of a stored query. Unbound text has none, so a broken definition from an older release blocks no statement.
     public static List<Target> targetsOf(StoredQuery query) {
         List<Target> targets = new ArrayList<>();

@@ -435,6 +435,27 @@ public final class TableRows {
         return reference;
     }
 
+    /// Returns whether the key of an entry in an ordered index has a row's values in all columns
+    /// that are no expressions.
+    public boolean hasPlainColumnsOf(
+            IndexDescriptor index, ByteSlice entryKey, @Nullable Object[] row) {
+        ByteReader in = readerAt(entryKey, Buckets.columnsOffset(index));
+        for (int i = 0; i < index.columnIds().size(); i++) {
+            int position = positionById[index.columnIds().get(i)];
+            if (table.columns().get(position).isHidden()) {
+                KeyParts.skip(typeAt(position), index.orders().get(i), entryKey, in);
+                continue;
+            }
+            ByteWriter part = new ByteWriter(32);
+            KeyParts.encode(typeAt(position), index.orders().get(i), row[position], part);
+            if (part.length() > in.remaining()
+                    || !in.getRaw(part.length()).equals(part.toSlice())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// The reference in an entry's value, empty where the key has it; included columns follow.
     private static ByteSlice readReference(IndexDescriptor index, ByteReader in) {
         int version = in.remaining() == 0 ? 0 : in.getByte();

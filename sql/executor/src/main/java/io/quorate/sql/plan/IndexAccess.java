@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param index whose order the rows have; the primary one for a union or a search
 /// @param spans may overlap; each row is returned once
 /// @param search what it looks up in inverted indexes; null for nothing
-/// @param recheck null unless the kind is [Kind#TERMS]
+/// @param recheck null unless the kind is [Kind#TERMS], or the index may have stale entries
 /// @param conditions the conjuncts that the spans and the search come from
 /// @param implied the predicate of a partial index
 /// @param guard null unless the table is a partition that may be pruned
@@ -74,7 +74,9 @@ public record IndexAccess(
     /// @param rows decodes the columns that the scan reads, and those of the condition
     /// @param condition over the outer row, if there is one, followed by the table's
     /// @param mayBeStale whether an entry may be older than its row, so that an exact search proves nothing
-    public record Recheck(TableRows rows, Scalar condition, boolean mayBeStale) {}
+    /// @param checksEntries see [IndexAccess#checksEntries]
+    public record Recheck(
+            TableRows rows, Scalar condition, boolean mayBeStale, boolean checksEntries) {}
 
     /// @param columns the constraints on each leading column; every column but the last has a discrete one
     /// @param byRowKey whether the only column is `ctid`, whose values are whole keys of the primary index
@@ -167,6 +169,12 @@ public record IndexAccess(
 
     private Stream<TermCondition.Match<Scalar>> matches() {
         return search == null ? Stream.empty() : search.matches();
+    }
+
+    /// Whether each entry is compared with its row, because the index has no records, and a change
+    /// of its expression's result may have left entries behind.
+    public boolean checksEntries() {
+        return recheck != null && recheck.checksEntries();
     }
 
     public boolean isPoint() {

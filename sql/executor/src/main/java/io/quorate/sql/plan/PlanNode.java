@@ -2,6 +2,8 @@ package io.quorate.sql.plan;
 
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rel.LockTarget;
@@ -10,8 +12,11 @@ import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.algebra.WindowCall;
 import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.stored.OutdatedIndexes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.ValueLocales;
 import java.util.Collection;
@@ -84,7 +89,10 @@ public sealed interface PlanNode {
 
         /// Whether the entries tell all, and no row is looked up.
         public boolean isIndexOnly() {
-            return !withKey && !access.index().primary() && table.isCoveredBy(access.index());
+            return !withKey
+                    && !access.index().primary()
+                    && !access.checksEntries()
+                    && table.isCoveredBy(access.index());
         }
     }
 
@@ -182,7 +190,10 @@ public sealed interface PlanNode {
 
         /// As [IndexScan#isIndexOnly].
         public boolean isIndexOnly() {
-            return !withKey && !access.index().primary() && table.isCoveredBy(access.index());
+            return !withKey
+                    && !access.index().primary()
+                    && !access.checksEntries()
+                    && table.isCoveredBy(access.index());
         }
     }
 
@@ -554,6 +565,28 @@ public sealed interface PlanNode {
         /// Those that hold its rows.
         public Collection<ChangedTable> stored() {
             return members == null ? List.of(this) : members.tables().values();
+        }
+
+        /// Lists the hidden columns that hold the expressions and the predicate of an index.
+        public List<GeneratedColumn> expressionsOf(IndexDescriptor index) {
+            List<ColumnDescriptor> columns = rows.table().columns();
+            return generated.stream()
+                    .filter(each ->
+                            each.hidden() && index.isAbout(columns.get(each.position()).id()))
+                    .toList();
+        }
+
+        /// Whether writers must search the table for duplicates, because queries avoid a unique
+        /// index. They run no user's function on the rows of others.
+        public boolean hasOutdatedKeys(IndexDescriptor index) {
+            TableDescriptor table = rows.table();
+            if (!index.unique() || !OutdatedIndexes.mayBeAvoided(table, index)) {
+                return false;
+            }
+            List<Expr> all =
+                    expressionsOf(index).stream().map(each -> each.value().expr()).toList();
+            return all.stream().anyMatch(each -> OutdatedIndexes.isAvoided(table, index, each))
+                    && all.stream().noneMatch(Exprs::callsRoutine);
         }
     }
 

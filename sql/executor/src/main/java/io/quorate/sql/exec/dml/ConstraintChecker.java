@@ -42,6 +42,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -138,6 +139,7 @@ final class ConstraintChecker {
         if (!referring.isEmpty() || !distinct.isEmpty()) {
             checkReferences();
             Exclusions.check(distinct, frame);
+            checkOutdatedKeys();
             lookForDuplicates();
             frame.context().statement().checkWrites();
         }
@@ -503,16 +505,56 @@ final class ConstraintChecker {
 
     /// Throws 23505 where two rows have the same values. Transactions that write the same ones take turns by
     /// the lock of a key that is none: what the entries begin with.
+    /// Runs the checks of unique indexes with [OutdatedKeys], by one scan for each index.
+    private void checkOutdatedKeys() {
+        Map<Long, List<Distinct>> byIndex = new TreeMap<>();
+        for (Distinct each : distinct) {
+            if (each.table().hasOutdatedKeys(each.index())) {
+                byIndex.computeIfAbsent(each.constraintOid(), _ -> new ArrayList<>()).add(each);
+            }
+        }
+        distinct.removeIf(each -> byIndex.containsKey(each.constraintOid()));
+        ConstraintAccess constraints = frame.run().latest().constraints();
+        for (List<Distinct> checks : byIndex.values()) {
+            Distinct found =
+                    constraints.<@Nullable Distinct>atLatest(
+                            () -> findInTable(checks, constraints));
+            if (found != null) {
+                throw duplicate(found);
+            }
+        }
+    }
+
+    /// Returns the first check of one index whose key two rows have.
+    private @Nullable Distinct findInTable(List<Distinct> checks, ConstraintAccess constraints) {
+        Map<ByteSlice, Distinct> wanted = new LinkedHashMap<>();
+        checks.forEach(each -> wanted.putIfAbsent(keyOf(each), each));
+        Distinct last = checks.getLast();
+        Map<ByteSlice, List<ByteSlice>> holders =
+                OutdatedKeys.holdersOf(wanted.keySet(), last.table(), last.index(), frame);
+        for (Map.Entry<ByteSlice, Distinct> each : wanted.entrySet()) {
+            List<ByteSlice> rowKeys = holders.getOrDefault(each.getKey(), List.of());
+            if (rowKeys.size() > 1) {
+                // Waits for a transaction that changes one; if that commits, the check runs again.
+                constraints.guard(rowKeys, RowLock.SHARE);
+                return each.getValue();
+            }
+        }
+        return null;
+    }
+
+    private static ByteSlice keyOf(Distinct check) {
+        TableRows rows = check.table().rows();
+        int[] positions = rows.table().positionsOf(check.index());
+        return rows.prefix(check.index(), ConstraintChecks.values(check.row(), positions));
+    }
+
     private void lookForDuplicates() {
         while (!distinct.isEmpty()) {
             Map<ByteSlice, Distinct> wanted = new LinkedHashMap<>();
             while (!distinct.isEmpty() && wanted.size() < LOCK_BATCH_KEYS) {
                 Distinct next = distinct.remove();
-                TableRows rows = next.table().rows();
-                int[] positions = rows.table().positionsOf(next.index());
-                wanted.putIfAbsent(
-                        rows.prefix(next.index(), ConstraintChecks.values(next.row(), positions)),
-                        next);
+                wanted.putIfAbsent(keyOf(next), next);
             }
             requireDistinct(wanted);
         }

@@ -262,7 +262,8 @@ final class RowWriter implements TableWriter {
                             index.primary()
                                     ? key
                                     : entry != null && entry.mustBeUnique() ? entry.key() : null,
-                            entry != null && index.isExclusion() ? row : null));
+                            entry != null && index.isExclusion() ? row : null,
+                            changed.hasOutdatedKeys(index) ? changed : null));
         }
         return arbiters;
     }

@@ -108,12 +108,14 @@ sealed interface TableWriter permits RowWriter, TreeWriter {
     ///
     /// @param key the row's key in a unique index; null where the row has none, or a NULL makes it unlike any other
     /// @param excluded the row with the columns of `rows`, if the index serves an exclusion constraint and takes it
+    /// @param outdatedIn the index's table, if the index has [OutdatedKeys]
     @SuppressWarnings("ArrayRecordComponent") // Arbiters are not compared.
     record Arbiter(
             TableRows rows,
             IndexDescriptor index,
             @Nullable ByteSlice key,
-            @Nullable Object @Nullable [] excluded) {}
+            @Nullable Object @Nullable [] excluded,
+            PlanNode.@Nullable ChangedTable outdatedIn) {}
 
     /// @param row a checked row
     List<Arbiter> arbiters(PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row);

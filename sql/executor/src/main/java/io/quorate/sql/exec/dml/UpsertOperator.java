@@ -259,10 +259,37 @@ public final class UpsertOperator extends ChangeOperator {
         if (conflict.updates()) {
             locks.lockAbsent(absent);
             lock(List.copyOf(open.keySet()), (key, value) -> found(open, key, value));
+            learnOutdatedKeys(batch);
             learnRows(batch);
         } else {
+            learnOutdatedKeys(batch);
             lockUnlessSkipped(batch);
         }
+    }
+
+    /// Searches the table for the rows that an arbiter with [OutdatedKeys] has under other keys.
+    private void learnOutdatedKeys(List<Proposal> batch) {
+        Map<Long, Set<ByteSlice>> absent = new HashMap<>();
+        Map<Long, Arbiter> indexes = new TreeMap<>();
+        for (Proposal proposal : batch) {
+            for (Arbiter arbiter : proposal.arbiters()) {
+                ByteSlice key = arbiter.key();
+                if (key != null && arbiter.outdatedIn() != null && known.get(key) == null) {
+                    indexes.put(arbiter.index().oid(), arbiter);
+                    absent.computeIfAbsent(arbiter.index().oid(), _ -> new HashSet<>()).add(key);
+                }
+            }
+        }
+        indexes.forEach((oid, arbiter) ->
+                learnHolders(Check.present(absent.get(oid), "it has a key"), arbiter));
+    }
+
+    private void learnHolders(Set<ByteSlice> keys, Arbiter arbiter) {
+        PlanNode.ChangedTable stored = Check.present(arbiter.outdatedIn(), "it is outdated");
+        statement
+                .constraints()
+                .atLatest(() -> OutdatedKeys.holdersOf(keys, stored, arbiter.index(), frame()))
+                .forEach((key, rowKeys) -> known.put(key, rowKeys.getFirst()));
     }
 
     /// For DO NOTHING: waits for the writers of the rows in the way, and locks the keys of the rows to insert.
@@ -272,7 +299,9 @@ public final class UpsertOperator extends ChangeOperator {
         for (Proposal proposal : batch) {
             int obstacle = obstacle(proposal);
             if (obstacle >= 0) {
-                present.add(arbiterKey(proposal, obstacle));
+                if (proposal.arbiters().get(obstacle).outdatedIn() == null) {
+                    present.add(arbiterKey(proposal, obstacle));
+                }
                 present.add(rowKey(proposal, obstacle));
                 continue;
             }

@@ -193,6 +193,9 @@ public final class EntryWriter {
         Cancellation.step();
         if (entry.mustBeUnique()) {
             statement.insert(entry.key(), entry.value(), duplicate(index, row));
+            if (changed.hasOutdatedKeys(index)) {
+                pending.entered(changed, index, row);
+            }
             return;
         }
         if (isNew) {

@@ -26,10 +26,12 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -323,8 +325,20 @@ public final class LookupJoinOperator implements Operator {
                 ScanCounts.ofRanges(
                         table, node.access(), node.access().index(), rangesOf.get(i).size(), frame);
             }
-            pending.add(new Lookup(batch.get(i), areFew ? matches.iterator() : null));
+            pending.add(new Lookup(batch.get(i), areFew ? onePerRow(matches) : null));
         }
+    }
+
+    /// Leaves out the matches of stale entries that repeat a row. The recheck rejects other stale
+    /// ones. The rows may be fetched between this call and the iteration.
+    private Iterator<Match> onePerRow(List<Match> matches) {
+        if (!node.access().checksEntries()) {
+            return matches.iterator();
+        }
+        Set<ByteSlice> seen = new HashSet<>();
+        return matches.stream()
+                .filter(match -> match.stored != null && seen.add(match.stored.key()))
+                .iterator();
     }
 
     /// The rows of the table by the ranges that lead to them; nothing for a range of many or wide rows.
@@ -413,7 +427,7 @@ public final class LookupJoinOperator implements Operator {
                 own.add(earlier == null ? fresh : earlier);
                 bytes += key.length();
             }
-            pending.add(new Lookup(row, own.iterator()));
+            pending.add(new Lookup(row, onePerRow(own)));
             lookups += keys.size();
         }
         if (!fetch(wanted, matches) || !fetchRows(matches)) {

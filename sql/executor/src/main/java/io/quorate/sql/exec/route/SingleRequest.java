@@ -61,10 +61,15 @@ public final class SingleRequest {
                 && insert.conflict() == null
                 && plan.access().scanned().isEmpty()
                 && !plan.access().readsSystemViews()
-                && insert.table().stored().stream()
-                        .flatMap(stored -> stored.rows().table().indexes().stream())
-                        .noneMatch(index ->
-                                (index.isDistinct() && !index.unique()) || index.isExclusion());
+                && insert.table().stored().stream().noneMatch(SingleRequest::searchesForConflicts);
+    }
+
+    private static boolean searchesForConflicts(PlanNode.ChangedTable stored) {
+        return stored.rows().table().indexes().stream()
+                .anyMatch(index ->
+                        (index.isDistinct() && !index.unique())
+                                || index.isExclusion()
+                                || stored.hasOutdatedKeys(index));
     }
 
     private static boolean isOneKey(PlanNode input) {

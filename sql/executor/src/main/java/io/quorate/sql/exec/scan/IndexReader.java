@@ -52,6 +52,10 @@ public final class IndexReader {
 
     private @Nullable RowCursor cursor;
     private @Nullable Predicate<KeyValue> entryTest;
+
+    /// Null unless the present read [checks entries][IndexAccess#checksEntries], and has met one.
+    private @Nullable CurrentEntries current;
+
     private int batchRows = FIRST_BATCH_ROWS;
 
     /// How many of the expected rows are still to be fetched.
@@ -159,11 +163,26 @@ public final class IndexReader {
         if (cursor != null && !needsRows()) {
             return cursor.next();
         }
-        KeyValue found = batch.next();
-        while (found == null && fill()) {
-            found = batch.next();
+        do {
+            for (KeyValue found = batch.next(); found != null; found = batch.next()) {
+                if (current == null || current.admits(found)) {
+                    return found;
+                }
+            }
+        } while (fill());
+        return null;
+    }
+
+    /// Returns the key of the row to fetch for an entry.
+    private ByteSlice follow(KeyValue entry) {
+        ByteSlice rowKey = rows.rowKeyOf(access.index(), entry.key(), entry.value());
+        if (access.checksEntries()) {
+            if (current == null) {
+                current = new CurrentEntries(rows.table(), access.index());
+            }
+            current.add(entry.key(), rowKey);
         }
-        return found;
+        return rowKey;
     }
 
     /// Passes over the first entries of ranges without fetching their rows, and returns their number.
@@ -207,7 +226,7 @@ public final class IndexReader {
         if (access.isPoint() && needsRows()) {
             List<ByteSlice> rowKeys = new ArrayList<>(keys.size());
             for (KeyValue entry = batch.next(); entry != null; entry = batch.next()) {
-                rowKeys.add(rows.rowKeyOf(access.index(), entry.key(), entry.value()));
+                rowKeys.add(follow(entry));
             }
             batch.start(rowKeys);
         }
@@ -231,7 +250,7 @@ public final class IndexReader {
             }
             entry = cursor.next();
         }
-        return entry == null ? null : rows.rowKeyOf(access.index(), entry.key(), entry.value());
+        return entry == null ? null : follow(entry);
     }
 
     private @Nullable ByteSlice nextPosting() {
@@ -246,6 +265,7 @@ public final class IndexReader {
             open.close();
         }
         batch.start(List.of());
+        current = null;
         points = List.<ByteSlice>of().iterator();
         if (union != null) {
             union.close();

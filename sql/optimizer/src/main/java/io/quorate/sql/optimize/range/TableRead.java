@@ -8,6 +8,8 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.plan.IndexAccess;
@@ -16,8 +18,10 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
 import io.quorate.sql.plan.TermCondition;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.VectorEntries;
+import io.quorate.sql.stored.OutdatedIndexes;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -225,7 +229,8 @@ public final class TableRead {
         IndexAccess access = path.access(compiler);
         List<Expr> unproven = path.unproven(requireTable());
         List<Expr> checks = new ArrayList<>(unproven.isEmpty() ? path.rechecked() : unproven);
-        if (checks.isEmpty()) {
+        boolean checksEntries = checksEntries(path.index());
+        if (checks.isEmpty() && !checksEntries) {
             return access;
         }
         if (!policy.isEmpty()) {
@@ -241,7 +246,20 @@ public final class TableRead {
                         new TableRows(
                                 requireTable(), scan.withKey() ? null : Slots.union(columns, read)),
                         compiler.apply(Exprs.and(checks)),
-                        !unproven.isEmpty()));
+                        !unproven.isEmpty(),
+                        checksEntries));
+    }
+
+    /// See [IndexAccess#checksEntries]. The upgrade rebuilds an index that built-ins have changed.
+    private boolean checksEntries(IndexDescriptor index) {
+        TableDescriptor table = requireTable();
+        return IndexRecords.mayHaveStaleEntries(table, index)
+                && scan.hidden().stream()
+                        .anyMatch(each -> {
+                            ColumnDescriptor column = table.columns().get(each.position());
+                            return index.isAbout(column.id())
+                                    && OutdatedIndexes.canChange(column, each.value());
+                        });
     }
 
     /// Restores the type modifiers of the table's columns, which index expressions are matched with.
@@ -283,6 +301,9 @@ public final class TableRead {
 
     /// Whether the path's index entries suffice, so that no row is fetched.
     public boolean isCoveredBy(AccessPath path, List<Expr> filter) {
-        return !scan.withKey() && !path.index().primary() && rows(filter).isCoveredBy(path.index());
+        return !scan.withKey()
+                && !path.index().primary()
+                && rows(filter).isCoveredBy(path.index())
+                && !checksEntries(path.index());
     }
 }

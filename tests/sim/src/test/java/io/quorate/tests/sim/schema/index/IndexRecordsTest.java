@@ -66,6 +66,43 @@ final class IndexRecordsTest {
         assertThat(client.query(change + " WHERE owner = 1 RETURNING id")).isEqualTo("1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"INDEX", "UNIQUE INDEX"})
+    void queriesPassOverStaleEntries(String kind) {
+        Connection client = connectAtVersion5();
+        String inlined =
+                "CREATE OR REPLACE FUNCTION g(n int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT n + %d'; ";
+        client.run("INSERT INTO t SELECT g, g, g FROM generate_series(3, 900) g; ANALYZE t");
+        client.run(inlined.formatted(0) + "CREATE " + kind + " old ON t (owner, g(n))");
+        client.run(
+                inlined.formatted(20)
+                        + """
+                        UPDATE t SET owner = 5 WHERE id = 1; UPDATE t SET n = 7 WHERE id = 2; \
+                        DELETE FROM t WHERE id = 3\
+                        """);
+        String ordered = "SELECT id FROM t WHERE owner < 5 OR owner = 6 ORDER BY owner";
+        String joined =
+                "SELECT g, count(*) FROM (VALUES (1), (2), (3), (4), (2)) v (g) JOIN t ON owner = g GROUP BY g ORDER BY g";
+
+        assertThat(client.query("SELECT count(*) FROM t WHERE owner < 6")).isEqualTo("4");
+        assertThat(client.query(ordered)).isEqualTo("2 4 6");
+        assertThat(client.query("SELECT id FROM t ORDER BY owner LIMIT 2")).isEqualTo("2 4");
+        assertThat(client.query("SELECT id FROM t ORDER BY owner OFFSET 1 LIMIT 1")).isEqualTo("4");
+        assertThat(client.query("SELECT min(owner) FROM t")).isEqualTo("2");
+        assertThat(client.query(joined)).isEqualTo("2|2 4|1");
+        assertThat(client.query("EXPLAIN " + joined)).contains("Index Lookup");
+        assertThat(client.query("EXPLAIN " + ordered)).contains("using old").doesNotContain("Sort");
+    }
+
+    @Test
+    void anOldIndexThatBuiltInsAloneComputeIsReadWithoutItsRows() {
+        Connection client = connectAtVersion5();
+        client.run("CREATE INDEX ON t (owner, abs(n)) WHERE note IS NULL");
+
+        assertThat(client.query("EXPLAIN SELECT owner FROM t WHERE owner > 1 AND note IS NULL"))
+                .contains("Index Only");
+    }
+
     @Test
     void vectorIndexLosesTheEntryOfADeletedRow() {
         Connection client = scenario.connect(2);

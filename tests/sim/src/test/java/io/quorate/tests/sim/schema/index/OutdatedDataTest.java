@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The upgrade mends or names the data that a corrected built-in has outdated. The text of floats
 /// under [#OLD_TEXT] stands for the results of an earlier release.
@@ -94,13 +97,14 @@ final class OutdatedDataTest {
 
     @Test
     void duplicatesAreNamedAndTheirIndexIsRebuiltOnceTheyAreGone() {
+        // While the table has its original key, it counts as recent, and no writer searches it.
         Connection client =
                 upgradedAfter(
                         """
-                        %s CREATE SCHEMA "my app"; CREATE TABLE "my app".t (owner int, n real); \
+                        %s CREATE SCHEMA "my app"; CREATE TABLE "my app".t (owner int, n real, k int UNIQUE); \
                         CREATE UNIQUE INDEX u ON "my app".t (owner, (n::text)) WHERE n < 9; \
                         INSERT INTO "my app".t VALUES (1, 1.125), (1, 2.2345678), (NULL, 3), (NULL, 3), (1, 9), (1, 9); \
-                        %s INSERT INTO "my app".t VALUES (1, 1.125)\
+                        %s INSERT INTO "my app".t VALUES (1, 1.125); ALTER TABLE "my app".t DROP k\
                         """
                                 .formatted(OLD_TEXT, NEW_TEXT));
         List<String> statements = statementsOf(awaitProblems(1).getFirst());
@@ -121,6 +125,61 @@ final class OutdatedDataTest {
         client.run("ADMIN CHECK TABLE \"my app\".t");
         assertThat(client.query("SELECT count(*) FROM \"my app\".t")).isEqualTo("6");
         assertThat(client.query("EXPLAIN " + lookup)).contains("using u");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "transaction_mode = pessimistic",
+                "transaction_mode = optimistic",
+                "default_transaction_isolation = serializable"
+            })
+    void aUniqueIndexThatQueriesAvoidAdmitsNoDuplicate(String mode) {
+        Connection client = atVersion5();
+        client.run(
+                OLD_TEXT
+                        + """
+                        CREATE TABLE t (id int, n real); CREATE UNIQUE INDEX ON t ((n::text)) WHERE id > 0; \
+                        INSERT INTO t VALUES (1, 1.125), (2, 2.125), (0, 3.125), (4, NULL); \
+                        CREATE TABLE p (LIKE t) PARTITION BY HASH (id); \
+                        CREATE TABLE part PARTITION OF p FOR VALUES WITH (MODULUS 1, REMAINDER 0); \
+                        CREATE UNIQUE INDEX ON part ((n::text)); INSERT INTO p TABLE t; \
+                        """
+                        + NEW_TEXT);
+        client.run("SET " + mode);
+        String duplicate = "INSERT INTO t VALUES (5, 1.125)";
+        String upsert = duplicate + " ON CONFLICT ((n::text)) WHERE id > 0 DO ";
+
+        assertThat(client.query(duplicate)).isEqualTo("ERROR 23505");
+        assertThat(client.query("BEGIN; " + duplicate)).isEqualTo("ERROR 23505");
+        client.run("ROLLBACK");
+        assertThat(scenario.promptly(client.startCopy("COPY t FROM STDIN", "5\t1.125\n")))
+                .isEqualTo("ERROR 23505");
+        assertThat(client.query("UPDATE t SET n = 1.125 WHERE id = 2")).isEqualTo("ERROR 23505");
+        assertThat(client.query("INSERT INTO p VALUES (5, 1.125)")).isEqualTo("ERROR 23505");
+        assertThat(client.query("INSERT INTO p TABLE t ON CONFLICT DO NOTHING RETURNING id"))
+                .isEqualTo("4");
+        assertThat(client.query(upsert + "NOTHING RETURNING id")).isEmpty();
+        assertThat(client.query(upsert + "UPDATE SET id = t.id + 10 RETURNING id")).isEqualTo("11");
+        client.run("INSERT INTO t VALUES (6, 3.125), (7, NULL), (0, 1.125)");
+        client.run("UPDATE t SET n = 3.25 - n WHERE id IN (2, 11)");
+        assertThat(client.query("SELECT id FROM t WHERE n = 1.125 ORDER BY 1")).isEqualTo("0 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COMMIT, ''", "ROLLBACK, ERROR 23505"})
+    void aWriterWaitsForTheRemovalOfARowWithAnOutdatedEntry(String end, String result) {
+        Connection remover = atVersion5();
+        remover.run(
+                OLD_TEXT
+                        + "CREATE TABLE t (n real); CREATE UNIQUE INDEX ON t ((n::text)); INSERT INTO t VALUES (1.125); "
+                        + NEW_TEXT);
+        remover.run("BEGIN; UPDATE t SET n = 2");
+
+        Promise<String> insert = connect(3).startBlocked("BEGIN; INSERT INTO t VALUES (1.125)");
+        remover.run(end);
+
+        assertThat(scenario.promptly(insert)).isEqualTo(result);
     }
 
     @Test

@@ -1,0 +1,74 @@
+package io.quorate.sql.exec.dml;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import io.quorate.txn.api.Transaction.RowCursor;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the rows that have given keys in a unique index whose entries are
+/// [outdated][PlanNode.ChangedTable#hasOutdatedKeys].
+///
+/// New entries have today's keys, so the index itself keeps concurrent writers apart. An older row
+/// may have its entry under another key, and only a scan of the table finds it. Waiting for the
+/// rebuild instead could take forever: it waits for open writers, and a held upgrade never starts it.
+final class OutdatedKeys {
+    private OutdatedKeys() {}
+
+    /// Scans the table, and returns up to two row keys for each of the entry keys that a row has.
+    /// The caller runs it [at the latest snapshot][io.quorate.txn.internal.ConstraintAccess#atLatest].
+    static Map<ByteSlice, List<ByteSlice>> holdersOf(
+            Set<ByteSlice> keys, PlanNode.ChangedTable table, IndexDescriptor index, Frame frame) {
+        TableRows rows = table.rows();
+        List<PlanNode.GeneratedColumn> expressions = table.expressionsOf(index);
+        Map<ByteSlice, List<ByteSlice>> holders = new HashMap<>();
+        try (RowCursor cursor =
+                frame.run()
+                        .latest()
+                        .scan(Keys.ofIndex(rows.table(), rows.table().primary()), false, 0)) {
+            for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
+                Cancellation.step();
+                ByteSlice key = keyOf(row, rows, index, expressions, frame);
+                if (key != null && keys.contains(key)) {
+                    List<ByteSlice> found = holders.computeIfAbsent(key, _ -> new ArrayList<>(2));
+                    if (found.size() < 2) {
+                        // A copy does not keep the row's page alive.
+                        found.add(ByteSlice.wrap(row.key().toByteArray()));
+                    }
+                }
+            }
+        }
+        return holders;
+    }
+
+    /// Computes a row's key. Returns null if the index does not hold the row, or if an expression
+    /// now refuses the row's values: such a row equals no new one.
+    private static @Nullable ByteSlice keyOf(
+            KeyValue stored,
+            TableRows rows,
+            IndexDescriptor index,
+            List<PlanNode.GeneratedColumn> expressions,
+            Frame frame) {
+        @Nullable Object[] row = rows.decode(stored.key(), stored.value());
+        try {
+            expressions.forEach(each -> row[each.position()] = frame.evaluate(each.value(), row));
+        } catch (QuorateException error) {
+            if (!error.sqlState().startsWith("22")) {
+                throw error;
+            }
+            return null;
+        }
+        return rows.isIn(index, row) ? rows.entryKey(index, row, stored.key()) : null;
+    }
+}
