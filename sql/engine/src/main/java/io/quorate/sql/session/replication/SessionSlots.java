@@ -10,6 +10,7 @@ import io.quorate.sql.ddl.schema.CaptureSwitch;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.feed.log.Entry;
+import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.feed.output.ChangeFeed;
 import io.quorate.sql.feed.output.Decoder;
 import io.quorate.sql.feed.output.OutputOptions;
@@ -260,7 +261,11 @@ public final class SessionSlots implements AutoCloseable {
                         start, session.transactions().visibleSchema()::newestSchema, workspace);
         return new Decoder(
                 feed.reader(slot, start),
-                new WantedPublications(publications(options), feed.pastReplication(database())),
+                new WantedPublications(
+                        options.publications(),
+                        session.transactions().visibleSchema().newestSchema().replication(),
+                        Lsn.snapshotOf(feed.log().readable()),
+                        feed.pastReplication(database())),
                 filters,
                 options.isBinary()
                         ? null

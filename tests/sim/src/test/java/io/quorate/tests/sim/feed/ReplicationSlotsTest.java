@@ -294,27 +294,100 @@ class ReplicationSlotsTest {
                 world.env(),
                 () -> {
                     run("CREATE TABLE t (v int)", "CREATE PUBLICATION p FOR TABLE t", CREATE);
-                    String kinds =
-                            gateways.call(
-                                    random,
-                                    (node, _) -> {
-                                        try (ReplicationSession session =
-                                                gateways.replicate(node)) {
-                                            return session.attend(() -> streamAfterAPause(session));
-                                        }
-                                    });
+                    Runnable changes =
+                            () -> {
+                                sleep(10);
+                                run("INSERT INTO t VALUES (1)");
+                            };
+                    String kinds = stream(changes, "C");
                     assertThat(kinds).isEqualTo("BRIC");
                 });
     }
 
-    private String streamAfterAPause(ReplicationSession session) {
+    @Test
+    void aStreamFollowsThePublicationThatHasTakenOverItsName() {
+        String kinds =
+                streamOfRenames(
+                        "ALTER PUBLICATION q RENAME TO p",
+                        "INSERT INTO u VALUES (1)",
+                        "INSERT INTO t VALUES (1)",
+                        "ALTER PUBLICATION p RENAME TO second",
+                        "DELETE FROM u",
+                        "INSERT INTO t VALUES (1)");
+        assertThat(kinds).isEqualTo("BRIC" + "BDC" + "BMC");
+    }
+
+    @Test
+    void aStreamEndsIfAPublicationMayHaveHadItsNameUnseen() {
+        String kinds =
+                streamOfRenames(
+                        "ALTER PUBLICATION q RENAME TO p",
+                        "ALTER PUBLICATION p RENAME TO second",
+                        "INSERT INTO u VALUES (1)");
+        assertThat(kinds).isEqualTo("42704");
+        world.run(
+                world.env(),
+                () -> {
+                    run("ALTER PUBLICATION second RENAME TO p");
+                    assertThat(run(KINDS)).isEqualTo("BRIC");
+                });
+    }
+
+    @Test
+    void otherPublicationsDoNotDisturbAStream() {
+        String kinds =
+                streamOfRenames(
+                        "INSERT INTO u VALUES (1)",
+                        "INSERT INTO t VALUES (1)",
+                        "ALTER PUBLICATION first RENAME TO p",
+                        "ALTER PUBLICATION q RENAME TO second",
+                        "CREATE PUBLICATION third FOR TABLE u",
+                        "DELETE FROM u");
+        assertThat(kinds).isEqualTo("BRIC" + "BMC");
+    }
+
+    /// Starts a stream of the publication `p` of table `t`, renames that to `first`, and runs the statements. Returns the kinds
+    /// of the stream's messages, or the SQLSTATE of its error.
+    private String streamOfRenames(String... statements) {
+        StringBuilder result = new StringBuilder();
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "CREATE TABLE t (id int)",
+                            "CREATE TABLE u (id int PRIMARY KEY)",
+                            "CREATE PUBLICATION p FOR TABLE t",
+                            "CREATE PUBLICATION q FOR TABLE u",
+                            CREATE);
+                    Runnable changes =
+                            () -> {
+                                run("ALTER PUBLICATION p RENAME TO first");
+                                run(statements);
+                                run("SELECT pg_logical_emit_message(true, 'end', '')");
+                            };
+                    result.append(stream(changes, "MC"));
+                });
+        return result.toString();
+    }
+
+    /// Starts a stream, makes changes, and returns the kinds of messages until they end as given.
+    private String stream(Runnable changes, String end) {
+        return gateways.call(
+                random,
+                (node, _) -> {
+                    try (ReplicationSession session = gateways.replicate(node)) {
+                        return session.attend(() -> stream(session, changes, end));
+                    }
+                });
+    }
+
+    private String stream(ReplicationSession session, Runnable changes, String end) {
         String command =
-                "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')";
+                "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p', messages 'on')";
         try (ChangeStream stream = session.runCommand(command).stream()) {
-            sleep(10);
-            run("INSERT INTO t VALUES (1)");
+            changes.run();
             StringBuilder kinds = new StringBuilder();
-            while (kinds.indexOf("C") < 0) {
+            while (kinds.indexOf(end) < 0) {
                 ByteSlice data = stream.next();
                 if (data == null) {
                     world.env().tasks().sleepNanos(stream.pauseNanos());
@@ -323,6 +396,8 @@ class ReplicationSlotsTest {
                 }
             }
             return kinds.toString();
+        } catch (QuorateException error) {
+            return error.sqlState();
         }
     }
 
