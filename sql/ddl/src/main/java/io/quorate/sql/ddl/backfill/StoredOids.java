@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the `reg…` values in copied tables, whose rows were copied as bytes and still have the oids of the source.
-/// A table is rewritten only if one of its values changes.
+/// A table is rewritten only if one of its values changes. A value of type `oid` may be any number, so it only causes a warning.
 public final class StoredOids {
     private static final long FIRST_USER_OID = 16_384;
 
@@ -36,6 +36,8 @@ public final class StoredOids {
                     SqlType.REGPROCEDURE.oid(),
                     SqlType.REGROLE.oid(),
                     SqlType.REGTYPE.oid());
+
+    private static final Set<Integer> PLAIN_OID = Set.of(SqlType.OID.oid());
 
     /// The SQLSTATE classes of bad values, missing objects and RAISE.
     private static final Set<String> EXPRESSION_ERRORS = Set.of("22", "3F", "42", "P0");
@@ -76,20 +78,29 @@ public final class StoredOids {
         TableDescriptor table =
                 Check.present(session.changes().known().table(tableOid), "it is stored");
         List<ColumnDescriptor> columns =
-                table.visibleColumns().stream().filter(column -> holdsOids(column.type())).toList();
+                table.visibleColumns().stream()
+                        .filter(column ->
+                                holds(TYPES, column.type()) || holds(PLAIN_OID, column.type()))
+                        .toList();
         if (columns.isEmpty() || table.isPartitioned()) {
             return;
         }
         Set<ColumnDescriptor> changed = new LinkedHashSet<>();
         Set<ColumnDescriptor> dangling = new LinkedHashSet<>();
+        Set<ColumnDescriptor> plain = new LinkedHashSet<>();
         Backfill.forEachRow(
                 table,
                 session.changes(),
                 row -> {
                     for (ColumnDescriptor column : columns) {
+                        Object value = row[table.positionOf(column.id())];
+                        if (namesRenumberedObject(column.type(), value)) {
+                            plain.add(column);
+                        }
                         translated(
+                                TYPES,
                                 column.type(),
-                                row[table.positionOf(column.id())],
+                                value,
                                 old -> {
                                     Long oid = mapping.newOid(old);
                                     if (oid == null) {
@@ -103,6 +114,11 @@ public final class StoredOids {
                 });
         dangling.forEach(
                 column -> warn(column, table, "has OIDs of objects that do not exist here"));
+        plain.forEach(column ->
+                warn(
+                        column,
+                        table,
+                        "keeps OIDs that the copied objects no longer have; use a type such as regclass"));
 
         for (ColumnDescriptor column : List.copyOf(changed)) {
             if (isInPartitionKey(column, table)) {
@@ -115,13 +131,27 @@ public final class StoredOids {
         }
     }
 
+    /// Whether a value has an `oid` of an object that has another one now.
+    private boolean namesRenumberedObject(SqlType type, @Nullable Object value) {
+        boolean[] isFound = {false};
+        translated(
+                PLAIN_OID,
+                type,
+                value,
+                old -> {
+                    isFound[0] |= !Objects.requireNonNullElse(mapping.newOid(old), old).equals(old);
+                    return null;
+                });
+        return isFound[0];
+    }
+
     /// The rows matter more than their oids, so they stay as they are if their index entries cannot be computed.
     private void rewrite(TableDescriptor table, Set<ColumnDescriptor> columns) {
         Consumer<@Nullable Object[]> translate =
                 row -> {
                     for (ColumnDescriptor column : columns) {
                         int position = table.positionOf(column.id());
-                        row[position] = translated(column.type(), row[position], mapping);
+                        row[position] = translated(TYPES, column.type(), row[position], mapping);
                     }
                 };
         try {
@@ -141,23 +171,23 @@ public final class StoredOids {
         TableRewrites.changeValues(table, translate, session);
     }
 
-    private static boolean holdsOids(SqlType type) {
+    private static boolean holds(Set<Integer> types, SqlType type) {
         SqlType element = type.element();
-        return TYPES.contains(type.oid())
-                || (element != null && holdsOids(element))
-                || type.fields().stream().anyMatch(field -> holdsOids(field.type()));
+        return types.contains(type.oid())
+                || (element != null && holds(types, element))
+                || type.fields().stream().anyMatch(field -> holds(types, field.type()));
     }
 
     private static @Nullable Object translated(
-            SqlType type, @Nullable Object value, Mapping mapping) {
-        if (value instanceof Long oid && oid >= FIRST_USER_OID && TYPES.contains(type.oid())) {
+            Set<Integer> types, SqlType type, @Nullable Object value, Mapping mapping) {
+        if (value instanceof Long oid && oid >= FIRST_USER_OID && types.contains(type.oid())) {
             return Objects.requireNonNullElse(mapping.newOid(oid), oid);
         }
-        if (value instanceof SqlArray array && holdsOids(type)) {
+        if (value instanceof SqlArray array && holds(types, type)) {
             @Nullable Object[] elements = new Object[array.size()];
             for (int i = 0; i < elements.length; i++) {
                 Cancellation.step();
-                elements[i] = translated(array.elementType(), array.get(i), mapping);
+                elements[i] = translated(types, array.elementType(), array.get(i), mapping);
             }
             return array.withElements(array.elementType(), elements);
         }
@@ -168,7 +198,7 @@ public final class StoredOids {
                             new TypedDatum(
                                     field.name(),
                                     field.type(),
-                                    translated(field.type(), field.value(), mapping)))
+                                    translated(types, field.type(), field.value(), mapping)))
                     .toList();
         }
         return value;

@@ -45,6 +45,29 @@ class DatabasesTest {
     }
 
     @Test
+    void aCopyNamesTheOidColumnsThatStillReferToTheTemplate() {
+        admin.run("CREATE DATABASE a; CREATE ROLE someone");
+        Scenario.Connection a = cluster.connect(2, "a");
+        a.run(
+                """
+                CREATE TABLE t (one oid, many oid[], named regclass, large oid, builtin oid, role oid); \
+                INSERT INTO t VALUES ('t'::regclass, ARRAY['t'::regclass::oid], 't', lo_create(0), 'pg_class'::regclass, 'someone'::regrole)\
+                """);
+        String before = a.query("SELECT one, many, large FROM t");
+        a.disconnect();
+        admin.takeNotices();
+
+        admin.run("CREATE DATABASE b TEMPLATE a");
+
+        String warning =
+                "column \"%s\" of table \"t\" keeps OIDs that the copied objects no longer have; use a type such as regclass";
+        assertThat(admin.takeNotices())
+                .containsExactly(warning.formatted("one"), warning.formatted("many"));
+        assertThat(cluster.connect(2, "b").query("SELECT one, many, large, named::text FROM t"))
+                .isEqualTo(before + "|t");
+    }
+
+    @Test
     void aSessionOnAnotherNodeKeepsADatabaseInUse() {
         admin.run("CREATE DATABASE a");
         Scenario.Connection a = cluster.connect(3, "a");
