@@ -11,6 +11,7 @@ import io.quorate.server.migrate.side.Target;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -220,9 +221,22 @@ public final class Migration {
         if (move.isFinished() || !replication.exists()) {
             throw notStarted();
         }
-        replication.requireNoneExcluded();
+        requireNoneExcluded(move);
         replication.renew(source.address().withPasswords());
         return replication;
+    }
+
+    /// Fails if the exclusions name what `start` has moved. The target would keep such a table or
+    /// sequence, but nothing would complete or compare it.
+    private static void requireNoneExcluded(Move move) throws SQLException {
+        List<String> moved = new ArrayList<>(move.replication().excludedTables());
+        moved.addAll(SchemaComparison.excludedSequences(move));
+        if (!moved.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the move already includes "
+                            + String.join(", ", moved)
+                            + "; pass the --exclude options that `start` had, or detach, drop the database and start again");
+        }
     }
 
     private MigrationState existing(SqlClient cluster) throws SQLException {

@@ -178,6 +178,7 @@ record Preparation(
         SchemaComparison.record(
                 schema,
                 source.schemaOf(target.address(staging)),
+                Sequences.names(from),
                 findings,
                 cluster,
                 staging,

@@ -241,24 +241,16 @@ final class Replication {
         return published;
     }
 
-    /// Fails if the exclusions name a table that the subscription has. The target would keep its rows, but nothing would complete or
-    /// compare them, or move its sequences.
-    void requireNoneExcluded() throws SQLException {
-        List<String> moved =
-                target.column(
-                        """
-                        SELECT format('%%I.%%I', nspname, relname) FROM pg_subscription s JOIN pg_subscription_rel ON srsubid = s.oid
-                            JOIN pg_class c ON c.oid = srrelid JOIN pg_namespace n ON n.oid = relnamespace
-                        WHERE subname = ? AND NOT (%s) ORDER BY 1
-                        """
-                                .formatted(Exclusions.IS_MOVED),
-                        name);
-        if (!moved.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the move already includes "
-                            + String.join(", ", moved)
-                            + "; pass the --exclude options that `start` had, or detach, drop the database and start again");
-        }
+    /// Lists the subscription's tables that the exclusions name.
+    List<String> excludedTables() throws SQLException {
+        return target.column(
+                """
+                SELECT format('%%I.%%I', nspname, relname) FROM pg_subscription s JOIN pg_subscription_rel ON srsubid = s.oid
+                    JOIN pg_class c ON c.oid = srrelid JOIN pg_namespace n ON n.oid = relnamespace
+                WHERE subname = ? AND NOT (%s) ORDER BY 1
+                """
+                        .formatted(Exclusions.IS_MOVED),
+                name);
     }
 
     private Set<String> subscribedTables() throws SQLException {

@@ -7,6 +7,7 @@ import io.quorate.server.migrate.side.Baseline;
 import io.quorate.server.migrate.side.Checksum;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.Exclusions;
 import io.quorate.server.migrate.side.OlderLocales;
 import io.quorate.server.migrate.side.PresentedVersion;
 import io.quorate.server.migrate.side.Revocations;
@@ -42,6 +43,9 @@ final class SchemaComparison {
 
     /// In a baseline, precedes the name of an object of which `start` has left a statement behind.
     private static final String LEFT_BEHIND = "left behind ";
+
+    /// In a baseline, precedes the name of a sequence that `start` has copied.
+    private static final String SEQUENCE = "copied sequence ";
 
     /// Quorate's own storage options, which tune the target.
     private static final String OPTION =
@@ -123,6 +127,7 @@ final class SchemaComparison {
     static void record(
             Dump source,
             Dump copy,
+            List<String> sequences,
             Findings findings,
             SqlClient cluster,
             String staging,
@@ -139,8 +144,27 @@ final class SchemaComparison {
                             LEFT_BEHIND + refusal.object()));
         }
         names.add(HAS_REFUSED_TEXTS);
+        sequences.forEach(name -> names.add(SEQUENCE + name));
         names.addAll(findings.objects(Findings.Kind.ACCESS));
         Baseline.ofNames(names).write(DatabaseSetting.COPIED_SCHEMA, cluster, staging);
+    }
+
+    /// Lists the sequences that `start` has copied, and that this command leaves out. A substitute
+    /// for one that `start` left out is not among them. Release 0.6.0 recorded none.
+    static List<String> excludedSequences(Move move) throws SQLException {
+        Baseline copied =
+                Baseline.read(DatabaseSetting.COPIED_SCHEMA, move.to(), move.target().database());
+        return move
+                .to()
+                .column(
+                        """
+                        SELECT format('%%I.%%I', nspname, relname) FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+                        WHERE relkind = 'S' AND NOT (%s) ORDER BY 1
+                        """
+                                .formatted(Exclusions.IS_MOVED))
+                .stream()
+                .filter(name -> copied != null && copied.has(SEQUENCE + name))
+                .toList();
     }
 
     /// The value of [DatabaseSetting#SCHEMAS] for two schemas that correspond but for some accepted objects.

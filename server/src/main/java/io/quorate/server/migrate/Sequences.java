@@ -54,7 +54,7 @@ final class Sequences {
         return sequences;
     }
 
-    private static List<String> names(SqlClient side) throws SQLException {
+    static List<String> names(SqlClient side) throws SQLException {
         return side.column(SourceTable.RELATIONS + "SELECT name FROM relation WHERE relkind = 'S'");
     }
 

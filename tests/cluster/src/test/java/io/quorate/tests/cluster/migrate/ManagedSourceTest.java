@@ -236,19 +236,38 @@ final class ManagedSourceTest {
     }
 
     @Test
-    void whatStartHasMovedCannotBeLeftOutLater() throws SQLException {
+    void whatStartHasMovedCannotBeLeftOutLater() throws SQLException, IOException {
         create(
                 "whole",
                 SALES
                         + "; CREATE SCHEMA audit; CREATE TABLE audit.log (id serial PRIMARY KEY); INSERT INTO audit.log DEFAULT VALUES");
-        migrate(0, "start");
-        assertThat(migrate(1, "finish", "--exclude-table=audit.log"))
+        write("CREATE SEQUENCE ticket; CREATE SEQUENCE own");
+        String own = "--exclude-table=public.own";
+        migrate(0, "start", own);
+        // A substitute for a sequence that was never moved.
+        Sql.execute(to, "CREATE SEQUENCE own");
+        assertThat(refusalOf("finish", own, "--exclude-table=public.ticket"))
+                .contains("the move already includes public.ticket;");
+        assertThat(refusalOf("finish", own, "--exclude-table=audit.log_id_seq"))
+                .contains("the move already includes audit.log_id_seq;");
+        assertThat(refusalOf("finish", "--exclude-table=audit.log"))
                 .contains("the move already includes audit.log");
-        assertThat(migrate(1, "verify", "--exclude-schema=audit"))
+        assertThat(refusalOf("verify", "--exclude-schema=audit"))
                 .contains("the move already includes audit.log");
-        migrate(0, "finish");
+        migrate(0, "finish", own);
         assertThat(Sql.longs(to, "INSERT INTO audit.log DEFAULT VALUES RETURNING id"))
                 .containsExactly(2L);
+    }
+
+    /// Runs a step that must fail, as a process, since the reason goes to standard error.
+    private String refusalOf(String step, String... options) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("migrate", step, "--url=" + cluster));
+        arguments.addAll(source.options(database));
+        arguments.addAll(List.of(options));
+        return Subprocess.run(
+                1,
+                new ProcessBuilder(
+                        NodeProcesses.commandLine(QuorateCommand.class.getName(), arguments)));
     }
 
     @Test
