@@ -68,6 +68,16 @@ final class UpgradeGuideTest {
     }
 
     @Test
+    void aDatabaseInWhichNotNullIsNoCheckIsFound() throws IOException {
+        String check = checkOf("A migration drops a NOT NULL that was NOT VALID");
+        assertThat(rows(session, check)).isEmpty();
+        Statements.run(session, "CREATE DATABASE newer POSTGRES_VERSION 18");
+        try (Session other = open("newer")) {
+            assertThat(rows(other, check)).containsExactly("newer");
+        }
+    }
+
+    @Test
     void theReadersOfSettingsAreFound() throws IOException {
         String check = checkOf("A query reads a unit from pg_settings");
         assertThat(rows(session, check)).isEmpty();
