@@ -93,7 +93,7 @@ create_postgres() {
   as_postgres tee -a "$work/p/postgresql.conf" >/dev/null <<S
 listen_addresses = '127.0.0.1'
 unix_socket_directories = '$work'
-shared_buffers = 512MB
+shared_buffers = ${shared_buffers:-512MB}
 max_wal_size = 4GB
 checkpoint_timeout = 30min
 max_connections = 200

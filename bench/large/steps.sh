@@ -1,4 +1,5 @@
-# Sourced by bench/large.sh and bench/bulk.sh, after bench/servers.sh: their table, its transactions and their clocks.
+# shellcheck shell=bash disable=SC2154 # bench/servers.sh sets the variables
+# Sourced by bench/size.sh and bench/bulk.sh, after bench/servers.sh: the table of the latter, its transactions, and their clocks.
 
 require_disk() { # bytes
   local free

@@ -14,6 +14,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -23,9 +24,11 @@ static const char *switch_file;
 
 __attribute__((constructor)) static void configure(void) {
   const char *micros = getenv("READ_DELAY_MICROS");
+  const char *file = getenv("READ_DELAY_WHILE");
   real_pread = dlsym(RTLD_NEXT, "pread64");
   delay_micros = micros ? atol(micros) : 0;
-  switch_file = getenv("READ_DELAY_WHILE");
+  /* A copy, since PostgreSQL overwrites its environment with its process title. */
+  switch_file = file ? strdup(file) : NULL;
 }
 
 /* Returns whether a descriptor is an SST or a blob file of RocksDB, or a relation of PostgreSQL. */
