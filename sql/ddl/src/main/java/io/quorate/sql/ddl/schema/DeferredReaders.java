@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// Decides what a migration leaves to the readers that it has passed, once it has to wait for them.
 ///
@@ -24,6 +26,11 @@ import java.util.Set;
 /// written, validated or indexed them. Otherwise the result is that of a request that committed before
 /// the migration's first statement on `t`. A statement that keeps writers out counts as using the
 /// rows unless it [declares otherwise][#ignoreRowsOf]. A rollback to a savepoint takes no use back.
+///
+/// Nor may the request write to any other table that the migration has read since it passed the
+/// request. In PostgreSQL that read would have seen the write, so the migration
+/// [keeps out the writers][#tryKeepScannedRows] of those tables during the wait.
+
 public final class DeferredReaders {
     /// The lock during the wait that keeps out only other schema changes.
     static final TableLockMode ADMITS_WRITES = TableLockMode.SHARE_UPDATE_EXCLUSIVE;
@@ -34,6 +41,9 @@ public final class DeferredReaders {
 
     /// The tables whose rows the transaction has used.
     private final Set<Long> used = new HashSet<>();
+
+    /// The committed tables that the transaction has read while a wait was deferred.
+    private final Set<Long> scanned = new TreeSet<>();
 
     /// The tables whose rows the running statement does not use.
     private final Set<Long> ignored = new HashSet<>();
@@ -57,6 +67,36 @@ public final class DeferredReaders {
         noteUsed(SchemaLocks.oidsOf(tables));
     }
 
+    /// Records that a statement reads these tables, which is a use of their rows.
+    public void noteRowsScanned(Collection<TableDescriptor> tables) {
+        noteRowsUsed(tables);
+        if (relations().isEmpty()) {
+            scanned.clear();
+            return;
+        }
+        SchemaLocks.oidsOf(tables).stream()
+                .filter(oid -> !ignored.contains(oid) && overlay.base().table(oid) != null)
+                .forEach(scanned::add);
+    }
+
+    /// Locks the tables that were read since a reader was passed against writers. Returns false if
+    /// one has a writer, since a wait for that could deadlock. The caller releases the locks.
+    boolean tryKeepScannedRows() {
+        Set<Long> open = new TreeSet<>(scanned);
+        locks.forEachTableLock((oid, mode) -> {
+            if (blocksWrites(mode)) {
+                open.remove(oid);
+            }
+        });
+        return open.stream()
+                .map(LockTag::relation)
+                .allMatch(tag -> locks.tryLock(tag, TableLockMode.SHARE, Scope.TRANSACTION));
+    }
+
+    static boolean blocksWrites(TableLockMode mode) {
+        return (mode.conflicts() & TableLockMode.ROW_EXCLUSIVE.bit()) != 0;
+    }
+
     private void noteUsed(Collection<Long> relations) {
         relations.stream().filter(oid -> !ignored.contains(oid)).forEach(used::add);
     }
@@ -69,7 +109,7 @@ public final class DeferredReaders {
     /// Records that the running statement locks relations, and returns the locks to take. It leaves
     /// out those that ALTER covers and that would later stand in a reader's way without need.
     List<LockTag> noteLocks(Collection<Long> relations, TableLockMode mode) {
-        if ((mode.conflicts() & TableLockMode.ROW_EXCLUSIVE.bit()) != 0) {
+        if (blocksWrites(mode)) {
             noteUsed(relations);
         }
         return relations.stream()
@@ -80,6 +120,10 @@ public final class DeferredReaders {
 
     /// Returns the mode to hold during the wait for each relation at which a reader of the outdated
     /// ones was passed. The reader's first write needs all the relations that it has read.
+    ///
+    /// A relation that also has a reader whose reads stay valid admits no writes. That reader could
+    /// write there and then deadlock at the next table, whereas it commits if it comes second.
+
     Map<LockTag, TableLockMode> locksToKeep(Collection<Long> outdated) {
         Map<Long, List<Integer>> passed = locks.deferredReaders();
         Set<Integer> readers = new HashSet<>();
@@ -87,9 +131,10 @@ public final class DeferredReaders {
         Map<LockTag, TableLockMode> kept = new LinkedHashMap<>();
         passed.forEach((oid, sessions) -> {
             if (!Collections.disjoint(sessions, readers)) {
+                boolean isOpen = readers.containsAll(sessions) && admitsWrites(oid);
                 kept.put(
                         LockTag.relation(oid),
-                        admitsWrites(oid) ? ADMITS_WRITES : TableLockMode.SHARE_ROW_EXCLUSIVE);
+                        isOpen ? ADMITS_WRITES : TableLockMode.SHARE_ROW_EXCLUSIVE);
             }
         });
         return kept;

@@ -139,6 +139,16 @@ public final class SchemaLocks {
             return false;
         }
         requireValid();
+        int mark = locks.mark();
+        try {
+            return deferred.tryKeepScannedRows() && stepBack(kept);
+        } finally {
+            locks.rollbackTo(mark);
+        }
+    }
+
+    /// Waits under the weaker locks. Returns whether one of them has admitted writes.
+    private boolean stepBack(Map<LockTag, TableLockMode> kept) {
         Set<Long> opened = new LinkedHashSet<>(takenOver);
         opened.removeIf(oid -> kept.get(LockTag.relation(oid)) != DeferredReaders.ADMITS_WRITES);
         startBeforeWaiting();
@@ -402,7 +412,7 @@ public final class SchemaLocks {
         Catalog base = overlay.base();
         List<Long> held = new ArrayList<>();
         locks.forEachTableLock((oid, mode) -> {
-            boolean blocksWrites = (mode.conflicts() & TableLockMode.ROW_EXCLUSIVE.bit()) != 0;
+            boolean blocksWrites = DeferredReaders.blocksWrites(mode);
             boolean locksRows =
                     mode == TableLockMode.ROW_SHARE || mode == TableLockMode.ROW_EXCLUSIVE;
             if (definitionIn(base, oid) != null
@@ -478,7 +488,7 @@ public final class SchemaLocks {
     /// Before a DDL statement reads tables at the transaction's current snapshot: makes sure that their
     /// descriptors are those of that snapshot.
     public void admitReads(Collection<TableDescriptor> tables) {
-        deferred.noteRowsUsed(tables);
+        deferred.noteRowsScanned(tables);
         Set<Long> oids = committed(oidsOf(tables));
         takenOver.forEach(oids::remove);
         if (oids.isEmpty()) {

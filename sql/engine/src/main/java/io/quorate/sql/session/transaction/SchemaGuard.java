@@ -359,7 +359,7 @@ public final class SchemaGuard {
             }
             noteReads(bound, read);
             noteLockedReads(bound, plan);
-            noteRowsUsed(physical.access().scanned());
+            noteRowsScanned(physical.access().scanned());
             noteRowsUsed(reached);
             if (active.changesSchema() && !isBackfill(plan)) {
                 noteChangedRows(reached);
@@ -395,6 +395,13 @@ public final class SchemaGuard {
                 && Arrays.stream(update.positions())
                         .allMatch(position ->
                                 committed.positionOf(own.columns().get(position).id()) < 0);
+    }
+
+    private void noteRowsScanned(List<TableDescriptor> tables) {
+        SchemaTransaction own = active.changes();
+        if (own != null) {
+            own.locks().deferred().noteRowsScanned(tables);
+        }
     }
 
     private void noteRowsUsed(List<TableDescriptor> tables) {
@@ -458,7 +465,7 @@ public final class SchemaGuard {
                 isValidAtSnapshot(bound, shared(bound, scanned), List.of(), List.of(), transaction);
         if (isValid) {
             noteReads(bound, scanned);
-            noteRowsUsed(scanned);
+            noteRowsScanned(scanned);
         } else {
             restartIfInSchemaChange();
         }

@@ -330,6 +330,115 @@ class ReaderWaitsTest {
     }
 
     @Test
+    void aReaderWhoseReadStaysValidMeetsNoDeadlock() {
+        for (boolean writesEarly : List.of(false, true)) {
+            reader.run("BEGIN; TABLE u; TABLE t");
+            other.run("BEGIN; TABLE u");
+            migration.run(
+                    "BEGIN; INSERT INTO log VALUES (1); ALTER TABLE u ADD x int; ALTER TABLE t ADD x int");
+            String writes = "UPDATE u SET n = n + 1; UPDATE t SET n = n + 1; COMMIT";
+            if (writesEarly) {
+                other.send(writes);
+                assertThat(other.endsWithin(Duration.ofSeconds(1))).isFalse();
+            }
+            migration.send("UPDATE t SET n = 5; COMMIT");
+            if (!writesEarly) {
+                assertThat(migration.endsWithin(Duration.ofSeconds(2))).isFalse();
+                other.send(writes);
+            }
+            other.endsWithin(Duration.ofSeconds(2));
+            reader.run("COMMIT");
+            assertThat(List.of(migration.answer(), other.answer())).containsOnly("");
+            assertThat(reader.ask("SELECT n FROM t")).isEqualTo("6");
+            migration.run("ALTER TABLE t DROP x; ALTER TABLE u DROP x");
+        }
+    }
+
+    @Test
+    void aReaderOfAnotherPassedTableLetsTheOutdatedReaderCommit() {
+        reader.run("BEGIN; TABLE u; TABLE t");
+        other.run("BEGIN; TABLE u");
+        migration.send(
+                "BEGIN; INSERT INTO log VALUES (1); ALTER TABLE u ADD x int; ALTER TABLE t ADD x int"
+                        + "; UPDATE t SET n = n * 2; UPDATE u SET n = n * 2; COMMIT");
+        assertThat(migration.endsWithin(Duration.ofSeconds(2))).isFalse();
+        assertThat(atOnce(reader, "UPDATE t SET n = 3; COMMIT")).isEmpty();
+        assertThat(atOnce(other, "INSERT INTO log VALUES (2); COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+        assertThat(reader.ask("SELECT n FROM t")).isEqualTo("6");
+    }
+
+    @Test
+    void aPassedReaderCannotWriteAnotherTableThatTheMigrationHasReadSince() {
+        for (String use :
+                List.of(
+                        "CREATE TEMP TABLE total ON COMMIT DROP AS SELECT count(*) FROM log",
+                        "SELECT count(*) FROM log",
+                        "UPDATE log SET v = v * 100")) {
+            for (String writes :
+                    List.of(
+                            "INSERT INTO log VALUES (1)",
+                            "INSERT INTO log VALUES (1); UPDATE t SET n = n + 1",
+                            "UPDATE t SET n = n + 1; INSERT INTO log VALUES (1)")) {
+                String label = use + "; " + writes;
+                reader.run("BEGIN; TABLE t");
+                migration.ask("BEGIN; UPDATE u SET n = 1; ALTER TABLE t ADD x int; " + use);
+                migration.send("UPDATE t SET n = n * 100; COMMIT");
+                assertThat(migration.endsWithin(Duration.ofSeconds(2))).as(label).isFalse();
+                assertThat(reader.ask(writes + "; COMMIT"))
+                        .as(label)
+                        .isEqualTo(writes.startsWith("UPDATE") ? "ERROR 40P01" : "ERROR 40001");
+                assertThat(migration.answer()).as(label).isEmpty();
+                reader.run("ROLLBACK; ALTER TABLE t DROP x");
+                assertThat(other.ask("SELECT n, (SELECT count(*) FROM log) FROM t"))
+                        .as(label)
+                        .isEqualTo("0|0");
+            }
+        }
+    }
+
+    @Test
+    void aReadOfAParentCountsForItsPartitions() {
+        migration.run(
+                "CREATE TABLE e (n int) PARTITION BY LIST (n); CREATE TABLE e1 PARTITION OF e DEFAULT");
+        for (String table : List.of("e1", "t")) {
+            reader.run("BEGIN; TABLE " + table);
+            migration.ask(
+                    "BEGIN; UPDATE u SET n = 1; ALTER TABLE %s ALTER n SET DEFAULT 1; TABLE e"
+                            .formatted(table));
+            migration.send("UPDATE %s SET n = 2; COMMIT".formatted(table));
+            assertThat(migration.endsWithin(Duration.ofSeconds(2))).as(table).isFalse();
+            assertThat(reader.ask("INSERT INTO e1 VALUES (1); COMMIT"))
+                    .as(table)
+                    .isEqualTo("ERROR 40001");
+            assertThat(migration.answer()).as(table).isEmpty();
+            reader.run("ROLLBACK");
+        }
+    }
+
+    @Test
+    void aReadOfAnotherTableLeavesThePassedReaderItsOwn() {
+        reader.run("BEGIN; TABLE t");
+        migration.ask("BEGIN; UPDATE u SET n = 1; ALTER TABLE t ADD x int; TABLE log");
+        migration.send("UPDATE t SET n = n * 2");
+        assertThat(migration.endsWithin(Duration.ofSeconds(2))).isFalse();
+        assertThat(atOnce(reader, "UPDATE t SET n = 3; COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+        assertThat(atOnce(other, "INSERT INTO log VALUES (1)")).isEmpty();
+        assertThat(migration.ask("COMMIT; SELECT n FROM t")).isEqualTo("6");
+    }
+
+    @Test
+    void aMigrationWaitsForNoWriterOfATableThatItHasRead() {
+        reader.run("BEGIN; TABLE t");
+        other.run("BEGIN; INSERT INTO log VALUES (1)");
+        migration.ask("BEGIN; UPDATE u SET n = 1; ALTER TABLE t ADD x int; TABLE log");
+        assertThat(atOnce(migration, "UPDATE t SET n = 1; COMMIT")).isEmpty();
+        assertThat(other.ask("UPDATE u SET n = 2; COMMIT")).isEmpty();
+        assertThat(reader.ask("INSERT INTO log VALUES (2)")).isEqualTo("ERROR 40001");
+    }
+
+    @Test
     void theCommitWaitsForAReaderThatNoStatementForesaw() {
         beginCycle("UPDATE u SET n = 1", "ALTER TABLE t RENAME n TO m; ALTER TABLE t ADD n int");
         assertThat(atOnce(reader, "UPDATE t SET n = 7; COMMIT")).isEmpty();
