@@ -16,11 +16,8 @@ import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.buffer.WriteHorizon;
 import io.quorate.txn.internal.TxnStatement;
 import io.quorate.txn.internal.TxnStatement.FollowedRow;
-import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.MoveMarkers;
-import io.quorate.txn.read.MovedRows;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -34,23 +31,12 @@ final class CursorView implements TxnStatement.InternalView {
     private final MutationBuffer buffer;
     private final TransactionLocks locks;
 
-    private final BooleanSupplier isPlanValid;
     private final WriteHorizon horizon;
     private final int hiddenAtStart;
-    private Snapshot snapshot;
+    private final Snapshot snapshot;
+    private final MoveMarkers markers;
 
-    /// Null if the cluster version was too old for them when the transaction began. It then searches for `moved` rows at its end.
-    private final @Nullable MoveMarkers markers;
-
-    private final MovedRows moved;
-
-    /// Null while the view has its first snapshot.
-    private MovedRows.@Nullable Window window;
-
-    CursorView(
-            PercolatorTransaction transaction,
-            PercolatorStatement statement,
-            BooleanSupplier isPlanValid) {
+    CursorView(PercolatorTransaction transaction, PercolatorStatement statement) {
         TransactionParts parts = transaction.parts();
         this.isolation = parts.options().isolation();
         this.statements = transaction.statements();
@@ -59,10 +45,9 @@ final class CursorView implements TxnStatement.InternalView {
         this.visible = statement.visibleWrites();
         this.buffer = parts.buffer();
         this.locks = parts.locks();
-        this.isPlanValid = isPlanValid;
 
         this.snapshot = view.snapshot();
-        this.moved = new MovedRows(snapshot.timestamp(), parts.snapshots()::unvalidatedReader);
+
         this.markers = parts.moveMarkers();
         this.horizon = buffer.horizon();
         this.hiddenAtStart = visible.hiddenFrom();
@@ -104,12 +89,6 @@ final class CursorView implements TxnStatement.InternalView {
         ByteSlice value = found.value();
         if (!found.isLater() || (wasHeld && value != null && value.equals(seenValue(key)))) {
             return value == null ? null : new FollowedRow(key, value, false);
-        }
-        if (markers == null) {
-            if (value == null) {
-                moved.noteGone(key);
-            }
-            return value == null ? null : new FollowedRow(key, value, true);
         }
         ByteSlice current = key;
         MoveMarkers.Move move = markers.firstMove(key, snapshot.timestamp(), found.at());
@@ -177,24 +156,5 @@ final class CursorView implements TxnStatement.InternalView {
         ByteSlice value =
                 mode == RowLock.KEY_SHARE && row.value() != null ? statement.get(key) : row.value();
         return new Found(value, view.timestamp(), refresh);
-    }
-
-    @Override
-    public boolean renewIfRowsAreGone() {
-        if (moved.isEmpty() || isolation != Isolation.READ_COMMITTED) {
-            return false;
-        }
-        view.renew();
-        window = moved.next(snapshot.timestamp(), view.timestamp());
-        snapshot = view.choose(window.after());
-        if (!isPlanValid.getAsBoolean()) {
-            throw Conflicts.newerRow(false);
-        }
-        return true;
-    }
-
-    @Override
-    public boolean isCandidate(ByteSlice key) {
-        return window == null || moved.isWrittenIn(window, key);
     }
 }

@@ -186,7 +186,7 @@ final class PercolatorStatement implements TxnStatement {
     @Override
     public InternalView view() {
         parts.lifetime().checkRunning();
-        return new CursorView(transaction, this, isPlanValid);
+        return new CursorView(transaction, this);
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.trace.Step;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
@@ -96,8 +95,7 @@ final class PercolatorTransaction implements InternalTransaction {
                         locks,
                         new LockedValues(services.env().clock()),
                         validation,
-                        readSet,
-                        ClusterFeature.ROW_MOVES.isActive(services.env()));
+                        readSet);
         statements = new StatementStack(parts, new PercolatorStatement(this, parts));
         end = new TransactionEnd(parts, statements);
     }

@@ -18,7 +18,6 @@ import io.quorate.txn.internal.StatementAccess;
 import io.quorate.txn.internal.StatementAccess.RowState;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.LockedRows;
-import io.quorate.txn.read.MoveMarkers;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -209,17 +208,13 @@ final class StatementLocks {
 
     /// Whether one of the rows may have another key by now. A row that seems changed may be one that has taken its old key.
     private boolean mayHaveMoved(List<ByteSlice> keys, List<RowState> states, Snapshot latest) {
-        MoveMarkers markers = parts.moveMarkers();
-        if (markers == null) {
-            return states.contains(RowState.MISSING);
-        }
         SortedSet<ByteSlice> suspects = new TreeSet<>();
         for (int i = 0; i < keys.size(); i++) {
             if (states.get(i) != RowState.UNCHANGED) {
                 suspects.add(keys.get(i));
             }
         }
-        return markers.hasAnyMoved(suspects, view.timestamp(), latest.timestamp());
+        return parts.moveMarkers().hasAnyMoved(suspects, view.timestamp(), latest.timestamp());
     }
 
     /// See [StatementAccess#atLockedVersion].

@@ -135,11 +135,7 @@ final class StatementWrites {
     }
 
     void addWithRow(ByteSlice key, ByteSlice value, ByteSlice rowKey) {
-        writeWithRow(key, value, rowKey, marksNewKeys());
-    }
-
-    private boolean marksNewKeys() {
-        return ClusterFeature.NEW_KEYS.isActive(parts.services().env());
+        writeWithRow(key, value, rowKey, true);
     }
 
     private void writeWithRow(
@@ -224,7 +220,7 @@ final class StatementWrites {
         } else {
             floor = locks.holds(key, RowLock.NO_KEY_UPDATE) ? before.floor() : floorOver(before);
         }
-        buffer.put(key, value, atCommit, floor, marksNewKeys());
+        buffer.put(key, value, atCommit, floor, true);
         if (parts.isPessimistic()) {
             locking.defer(key, RowLock.NO_KEY_UPDATE);
         }

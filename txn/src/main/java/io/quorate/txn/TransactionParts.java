@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// The state of a [PercolatorTransaction] that all its statements share.
 ///
 /// @param readSet null unless the commit validates reads
-/// @param hasMoveMarkers whether the cluster version had them when the transaction began, and so before all its snapshots
 record TransactionParts(
         Services services,
         TransactionOptions options,
@@ -27,18 +26,14 @@ record TransactionParts(
         TransactionLocks locks,
         LockedValues lockedValues,
         ReadValidation validation,
-        @Nullable ReadSet readSet,
-        boolean hasMoveMarkers) {
+        @Nullable ReadSet readSet) {
     /// Whether row locks are taken at once, instead of being checked by the commit.
     boolean isPessimistic() {
         return options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
     }
 
-    /// Null if the transaction began while an older node could still move a row without a marker.
-    @Nullable MoveMarkers moveMarkers() {
-        return hasMoveMarkers
-                ? new MoveMarkers(this::firstWritten, snapshots::unvalidatedReader)
-                : null;
+    MoveMarkers moveMarkers() {
+        return new MoveMarkers(this::firstWritten, snapshots::unvalidatedReader);
     }
 
     private @Nullable ByteSlice firstWritten(List<KeyRange> ranges, Timestamp from, Timestamp to) {

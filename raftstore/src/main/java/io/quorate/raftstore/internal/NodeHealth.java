@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param underReplicated the groups that it leads with too few voters that are up to date; null if it did not say
 /// @param unavailable the groups of which it holds a replica and that no node leads with a majority. Each group counts for
 ///     one node only, so the figures can be summed. Null if it did not say, like `use` and `host`
-/// @param led the groups that it leads; null if it did not say, as before cluster version 6
+/// @param led the groups that it leads; null if it did not say
 /// @param unmetRules describes the groups that it leads and that break their placement rule
 public record NodeHealth(
         NodeStatus status,

@@ -19,7 +19,7 @@ final class HealthWire {
                     Codecs.versioned(1, Question.class),
                     Codecs.versioned(1, Answer.class));
 
-    /// As [#HEALTH], and also describes the groups that the node leads. From cluster version 6 on.
+    /// As [#HEALTH], and also describes the groups that the node leads.
     static final Network.Service<Question, Described> REPLICA_SETS =
             new Network.Service<>(
                     "store-replica-sets",

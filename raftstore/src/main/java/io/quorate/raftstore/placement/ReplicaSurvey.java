@@ -4,7 +4,6 @@ import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.event.Events;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
@@ -183,19 +182,12 @@ final class ReplicaSurvey {
 
     private Map<NodeId, Described> askForState(List<NodeStatus> members) {
         Question question = new Question(true);
-        if (ClusterFeature.REPLICA_SETS.isActive(env)) {
-            return new Broadcast<>(
-                            env,
-                            HealthWire.REPLICA_SETS,
-                            STATE_TIMEOUT_NANOS,
-                            own -> describe(env.node(), own))
-                    .ask(askedAmong(members), question);
-        }
-        Map<NodeId, Described> answers = new TreeMap<>();
-        ask(members, question, STATE_TIMEOUT_NANOS)
-                .forEach((node, answer) ->
-                        answers.put(node, new Described(null, List.of(), answer)));
-        return answers;
+        return new Broadcast<>(
+                        env,
+                        HealthWire.REPLICA_SETS,
+                        STATE_TIMEOUT_NANOS,
+                        own -> describe(env.node(), own))
+                .ask(askedAmong(members), question);
     }
 
     /// A replica that is starting or cut off knows no leader although there is one, so the other nodes are asked.

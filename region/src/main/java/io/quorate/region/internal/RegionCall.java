@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///     holder's commit is already on its way through the log
 /// @param renewsWait the wait of a [RegionRequest.PessimisticLock] begins again if the row has passed to another waiter
 ///     meanwhile, up to [#RENEWED_WAIT_MILLIS_MAX] in all
-/// @param newKeys the [new keys][NewKeys] of a [Prewrite]; null if it has none, and before cluster version 6
+/// @param newKeys the [new keys][NewKeys] of a [Prewrite]; null if it has none
 public record RegionCall(
         RegionRequest request,
         boolean readsNewest,

@@ -49,11 +49,6 @@ public final class VersionSnapshot implements EngineSnapshot {
         return frontier.isStarted();
     }
 
-    /// Returns whether the conversion has begun, and has keys left.
-    public boolean isConverting() {
-        return frontier.isStarted() && frontier.key() != null;
-    }
-
     /// As [VersionEngine#usesGenerations].
     public boolean usesGenerations() {
         return generations.isStarted();

@@ -205,9 +205,8 @@ public final class GarbageScan {
         }
     }
 
-    /// Only a store that is converting still sweeps when its leaders send longer replaced versions.
-    private boolean mayHaveLongValue(@Nullable ByteSlice inline) {
-        return inline == null || (snapshot.isConverting() && ShortValue.mayBeInEitherPlace(inline));
+    private static boolean mayHaveLongValue(@Nullable ByteSlice inline) {
+        return inline == null || ShortValue.mayBeInEitherPlace(inline);
     }
 
     private void deleteRecord(ByteSlice key, ByteSlice record) {

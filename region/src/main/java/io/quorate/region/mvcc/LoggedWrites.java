@@ -113,11 +113,9 @@ public final class LoggedWrites {
         }
         ByteSlice inline = NewestSection.inlineValue(entry);
         if (!carriesLongValues) {
-            int bytesMax =
-                    snapshot.usesGenerations()
-                            ? ShortValue.REPLACED_BYTES_MAX
-                            : ShortValue.BYTES_MAX;
-            return inline != null && inline.length() <= bytesMax ? entry : null;
+            return inline != null && inline.length() <= ShortValue.REPLACED_BYTES_MAX
+                    ? entry
+                    : null;
         }
         if (WriteRecord.isKeptApart(NewestSection.record(entry))) {
             return entry;

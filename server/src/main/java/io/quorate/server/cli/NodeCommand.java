@@ -205,7 +205,7 @@ final class NodeCommand implements Callable<Integer> {
             boolean isDone = waiting.getCount() == 0 && found.directory().map().isRemoved(self);
             Running.exit(why, isDone ? 0 : 1);
         });
-        addresses.whenReplaced(why -> Running.exit(why, 1));
+
         security.configure(node);
         monitoring.configure(node);
         storage.configure(node);

@@ -5,7 +5,6 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import java.util.List;
@@ -44,12 +43,10 @@ final class CatalogCheck {
         if (schemas.leases().isLeased(known)) {
             return read.apply(true);
         }
-        if (ClusterFeature.CATALOG_VERSIONS.isActive(env)) {
-            Map<NodeId, Long> versions =
-                    new Broadcast<>(env, SERVICE, CALL_NANOS).ask(nodes.get(), true);
-            if (versions.values().stream().allMatch(version -> version <= known.version())) {
-                return Broadcast.among(versions.keySet(), () -> read.apply(false));
-            }
+        Map<NodeId, Long> versions =
+                new Broadcast<>(env, SERVICE, CALL_NANOS).ask(nodes.get(), true);
+        if (versions.values().stream().allMatch(version -> version <= known.version())) {
+            return Broadcast.among(versions.keySet(), () -> read.apply(false));
         }
         schemas.refresh();
         return read.apply(true);

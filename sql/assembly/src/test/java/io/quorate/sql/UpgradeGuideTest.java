@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.sql.script.OldData;
 import io.quorate.sql.script.Statements;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,17 +109,19 @@ final class UpgradeGuideTest {
         String create = "CREATE DATABASE %s TEMPLATE template0 LOCALE 'C.UTF-8'";
         String remedy = create.formatted("copy") + " COLLATION_VERSION 'quorate 4'";
         assertThat(Files.readString(GUIDE)).contains(remedy);
-        node.setClusterVersion(5);
-        Statements.run(session, create.formatted("upgraded"));
-        node.setClusterVersion(6);
-        Statements.run(session, create.formatted("fresh"));
-        Statements.run(session, remedy);
+        LoneNode upgraded = new LoneNode();
+        OldData.load("c-utf8", upgraded.store(), upgraded);
+        QuorateSql engine = upgraded.engine();
+        try (Session admin = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
+            Statements.run(admin, create.formatted("fresh"));
+            Statements.run(admin, remedy);
+        }
         String load =
                 "CREATE TABLE w (t text CHECK (t !~ '^\\w+$')); INSERT INTO w VALUES ('café')";
 
-        for (String database : List.of("upgraded", "copy", "fresh")) {
+        for (String database : List.of("held", "copy", "fresh")) {
             boolean isNew = database.equals("fresh");
-            try (Session other = open(database)) {
+            try (Session other = engine.open(QuorateSql.SUPERUSER, database, Map.of())) {
                 assertThat(rows(other, check)).isEqualTo(isNew ? List.of() : List.of(database));
                 assertThat(String.join("\n", Statements.answer(other, load)))
                         .contains(isNew ? "23514" : "INSERT 0 1");

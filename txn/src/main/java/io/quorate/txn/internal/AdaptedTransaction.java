@@ -531,15 +531,5 @@ public class AdaptedTransaction
             LatestRow row = view.lock(key, mode, wait);
             return row == null ? null : new FollowedRow(key, row.value(), row.changed());
         }
-
-        @Override
-        public boolean renewIfRowsAreGone() {
-            return false;
-        }
-
-        @Override
-        public boolean isCandidate(ByteSlice key) {
-            return true;
-        }
     }
 }

@@ -61,12 +61,5 @@ public interface TxnStatement extends StatementAccess {
         /// @param isReachable whether the cursor's table has a key. A row that moves elsewhere counts as deleted
         @Nullable FollowedRow follow(
                 ByteSlice key, RowLock mode, WaitPolicy wait, Predicate<ByteSlice> isReachable);
-
-        /// Inside [#read]: moves the view to a later snapshot if [#follow] has found a row gone, and the cluster version is
-        /// too old to tell whether it has moved. Returns whether it did.
-        boolean renewIfRowsAreGone();
-
-        /// Whether a row of the view may be one of its first snapshot, under this key or another.
-        boolean isCandidate(ByteSlice key);
     }
 }

@@ -3,7 +3,6 @@ package io.quorate.txn.lock;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DetectorHost;
 import io.quorate.txn.api.WaitGraph;
@@ -95,9 +94,7 @@ public final class DetectorNode implements WaitGraph {
     /// Reports that a transaction has released row locks without ending. Call it before the
     /// transaction waits again, or earlier waits for those locks could close a false cycle.
     void released(Timestamp transaction) {
-        if (ClusterFeature.LOCK_RELEASES.isActive(env)) {
-            ask(new DetectorRequest.Released(transaction));
-        }
+        ask(new DetectorRequest.Released(transaction));
     }
 
     @Override

@@ -6,9 +6,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
@@ -20,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 /// Tells a node's network where the other members may be: at their addresses in `--peers`, in the cluster map, and as announced.
 ///
@@ -70,27 +65,6 @@ public final class AddressBook implements AutoCloseable {
                     return announcement();
                 });
         env.tasks().start("announce-address", this::announceUntilRegistered);
-    }
-
-    /// Tells the listener once another process has registered under this node's id, as when it was rebuilt elsewhere while this one
-    /// was cut off. Call it after the node has started: until then a new directory may replay old maps.
-    /// Only for cluster versions without directory claims.
-    public void whenReplaced(Consumer<QuorateException> listener) {
-        AtomicBoolean wasRegistered = new AtomicBoolean();
-        directory.subscribe(map -> {
-            boolean isRegistered = isRegistered(own(), map);
-            if (wasRegistered.getAndSet(isRegistered)
-                    && !isRegistered
-                    && map.version() < ClusterFeature.DIRECTORY_CLAIMS.since()) {
-                listener.accept(
-                        new QuorateException(
-                                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                                        "node %d has been started at another address"
-                                                .formatted(env.node().value()))
-                                .withHint(
-                                        "Do not start this copy again. `quorate status` shows the other one."));
-            }
-        });
     }
 
     @Override

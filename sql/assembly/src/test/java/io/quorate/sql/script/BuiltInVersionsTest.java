@@ -155,17 +155,6 @@ public final class BuiltInVersionsTest {
     }
 
     @Test
-    void anAliasOfUsingIsStoredOnlyWhenEveryNodeCanBindIt() {
-        node.setClusterVersion(5);
-        try (Session session = open()) {
-            String query = "SELECT j.n FROM (SELECT 7 n) a JOIN (SELECT 7 n) b USING (n) AS j";
-            assertThat(Statements.answer(session, query)).endsWith("7");
-            assertThat(Statements.answer(session, "CREATE VIEW w AS " + query).getFirst())
-                    .endsWith("needs cluster version 6");
-        }
-    }
-
-    @Test
     void aSystemViewAndItsRowTypeAreStoredOnlyWhenEveryNodeHasThem() {
         List<String> statements =
                 List.of(

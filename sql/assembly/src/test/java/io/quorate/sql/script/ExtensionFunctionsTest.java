@@ -7,7 +7,6 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.internal.replication.SchemaOutline;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,32 +73,6 @@ final class ExtensionFunctionsTest {
     }
 
     @Test
-    void nothingIsStoredBeforeClusterVersion6() {
-        node.setClusterVersion(5);
-        assertThat(
-                        Stream.of(
-                                "ALTER FUNCTION unaccent(text) IMMUTABLE",
-                                "ALTER FUNCTION unaccent(text) OWNER TO ann",
-                                "GRANT EXECUTE ON FUNCTION unaccent(text) TO ann",
-                                "CREATE EXTENSION amcheck"))
-                .allSatisfy(sql ->
-                        assertThat(Statements.answer(session, sql).getFirst())
-                                .startsWith("ERROR 0A000")
-                                .endsWith("needs cluster version 6"));
-        assertThat(
-                        Statements.answer(
-                                session,
-                                "REVOKE ALL ON ALL FUNCTIONS IN SCHEMA public FROM PUBLIC"))
-                .satisfiesExactly(
-                        warning ->
-                                assertThat(warning)
-                                        .startsWith("WARNING 01006")
-                                        .contains("cluster version 6"),
-                        tag -> assertThat(tag).isEqualTo("REVOKE"));
-        assertThat(last(session, STATE)).isEqualTo("s|NULL");
-    }
-
-    @Test
     void aDefinitionsCallOnConstantsNeedsThePrivilege() {
         Statements.run(
                 session,
@@ -150,32 +123,6 @@ final class ExtensionFunctionsTest {
         assertThat(last(session, names)).isEqualTo("public.own");
         Statements.run(session, CHANGE);
         assertThat(last(session, names)).isEqualTo("public.own public.unaccent");
-    }
-
-    @Test
-    void aDefinitionHasNoNewAlgorithmOfPgcryptoBeforeClusterVersion6() {
-        node.setClusterVersion(5);
-        Statements.run(session, "CREATE EXTENSION pgcrypto; CREATE TABLE secret (a text, b text)");
-        Statements.run(
-                session,
-                """
-                CREATE VIEW old AS SELECT digest(a, 'SHA256'), hmac(a, '_', b), crypt('_', '$1$a'), gen_salt('bf') FROM secret;
-                SELECT digest('', 'sha3-256')
-                """);
-        List<String> definitions =
-                List.of(
-                        "CREATE INDEX ON secret (digest(a, 'SHA3-256'))",
-                        "ALTER TABLE secret ADD CHECK (hmac(a::bytea, 'k', 'sha-1'::text) <> '')",
-                        "ALTER TABLE secret ALTER a SET DEFAULT digest('', 'sm3'::varchar)",
-                        "ALTER TABLE secret ALTER b SET DEFAULT gen_salt('sha512crypt', 5000)",
-                        "CREATE VIEW new AS SELECT crypt(a, '$5$salt') FROM secret");
-        assertThat(definitions)
-                .allSatisfy(sql ->
-                        assertThat(Statements.answer(session, sql).getFirst())
-                                .startsWith("ERROR 0A000")
-                                .endsWith("needs cluster version 6"));
-        node.setClusterVersion(6);
-        definitions.forEach(sql -> Statements.run(session, sql));
     }
 
     private Session open(String database) {

@@ -27,7 +27,7 @@ import java.util.Map;
 /// Catalogs and rows in the forms of retired cluster versions, which this release can no longer write.
 ///
 /// `old-data/NAME.sql` is a script, and `NAME.rows` has the keys and values that it left behind. To record those, run [#main]
-/// on the main and test classes of release 0.4.0.
+/// on the main and test classes of a release that still runs at the script's version.
 public final class OldData {
     private static final String VERSION = "-- cluster version ";
     private static final HexFormat HEX = HexFormat.of();

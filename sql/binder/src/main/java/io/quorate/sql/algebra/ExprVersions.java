@@ -2,7 +2,6 @@ package io.quorate.sql.algebra;
 
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlOperator;
-import io.quorate.sql.function.crypto.LaterAlgorithms;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 
@@ -26,26 +25,7 @@ public final class ExprVersions {
             case Expr.PendingWindow window -> add(window.call().resolved().function(), required);
             default -> Exprs.callees(expr).forEach(each -> add(each, required));
         }
-        if (expr instanceof Expr.Call call) {
-            addAlgorithm(call, required);
-        }
         required.add(expr.type());
-    }
-
-    /// Adds the algorithm of a function of pgcrypto, if a constant selects it.
-    private static void addAlgorithm(Expr.Call call, RequiredVersion required) {
-        int function = call.callee().oid();
-        int position = LaterAlgorithms.selector(function);
-        if (position >= 0
-                && withoutCasts(call.children().get(position)) instanceof Expr.Constant constant
-                && constant.value() instanceof String value
-                && LaterAlgorithms.isSelected(function, value)) {
-            required.add(LaterAlgorithms.SINCE, "this algorithm of " + call.callee().name());
-        }
-    }
-
-    private static Expr withoutCasts(Expr expr) {
-        return expr instanceof Expr.Cast cast ? withoutCasts(cast.operand()) : expr;
     }
 
     public static void add(Routine function, RequiredVersion required) {

@@ -5,7 +5,6 @@ import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.parse.ast.Node;
-import io.quorate.sql.parse.ast.TableExpression.Join;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
@@ -15,11 +14,9 @@ import io.quorate.sql.version.RequiredVersion;
 /// Keeps a definition out of the catalog while some node could not bind it: that node would fail every statement that
 /// needs the definition.
 public final class DefinitionVersions {
-    private static final int USING_ALIAS_SINCE = 6;
-
     private DefinitionVersions() {}
 
-    /// Throws 0A000 if the tree uses a function, an operator, a type, a system view or syntax of a later cluster version.
+    /// Throws 0A000 if the tree uses a function, an operator, a type or a system view of a later cluster version.
     public static void check(
             Node tree, Resolution resolution, Catalog catalog, int clusterVersion) {
         RequiredVersion.check(
@@ -41,9 +38,6 @@ public final class DefinitionVersions {
         }
         if (resolution.relations.get(node) instanceof SystemView view) {
             required.add(view.traits().since(), "the view " + view.name());
-        }
-        if (node instanceof Join join && join.usingAlias() != null) {
-            required.add(USING_ALIAS_SINCE, "an alias of USING");
         }
         Long userType = resolution.userTypes.get(node);
         if (userType != null) {

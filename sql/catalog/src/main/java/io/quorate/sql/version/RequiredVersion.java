@@ -77,10 +77,4 @@ public final class RequiredVersion {
             add(BuiltIn.TYPE, type.oid(), type.name());
         }
     }
-
-    public void addIf(boolean isUsed, ClusterFeature feature) {
-        if (isUsed) {
-            add(feature.since(), feature.description());
-        }
-    }
 }

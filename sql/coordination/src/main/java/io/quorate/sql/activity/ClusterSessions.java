@@ -8,7 +8,6 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.internal.ProcessIds;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +74,7 @@ public final class ClusterSessions {
                 sessions.stream()
                         .map(each -> Check.present(each.encryption(), "the session is local"))
                         .toList(),
-                queued.isEmpty() || !ClusterFeature.QUEUED_SESSIONS.isActive(env) ? null : queued);
+                queued.isEmpty() ? null : queued);
     }
 
     /// Of all nodes that answer.

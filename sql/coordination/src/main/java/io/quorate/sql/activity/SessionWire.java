@@ -38,7 +38,7 @@ final class SessionWire {
     /// @param sessions those of the node, where they were asked for
     /// @param walSenders the process ids of the replication connections among them; null before cluster version 4
     /// @param encryptions one for each session; null before cluster version 4
-    /// @param queued the process ids of those that wait for memory; null if none does, and before cluster version 6
+    /// @param queued the process ids of those that wait for memory; null if none does
     record Reply(
             boolean isFound,
             List<SessionActivity> sessions,

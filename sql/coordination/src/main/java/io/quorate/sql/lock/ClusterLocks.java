@@ -6,7 +6,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.host.LockHost;
 import io.quorate.sql.lock.host.SingleNodeAuthority;
 import io.quorate.sql.lock.model.LockListing;
@@ -82,7 +81,7 @@ public final class ClusterLocks {
         env.network().serve(LockWire.SYNC, (from, sync) -> host(sync.space()).handle(from, sync));
         env.network().serve(LockWire.BLOCKERS, (_, question) -> blockersHere(question));
         env.network().serve(LockWire.LIST, (_, _) -> listHere());
-        env.network().listen(LockWire.WAKE, (_, space) -> client(space).wake());
+
         env.network()
                 .listen(LockWire.NEWS, (_, news) -> client(news.space()).receive(news.reply()));
         waitGraph.identifyWaiters(this::waiterOf);
@@ -267,10 +266,8 @@ public final class ClusterLocks {
     private void tell(NodeId node, LockNews news) {
         if (node.equals(env.node())) {
             client(news.space()).receive(news.reply());
-        } else if (ClusterFeature.LOCK_NEWS.isActive(env)) {
-            Priority.SYSTEM.run(() -> env.network().send(node, LockWire.NEWS, news));
         } else {
-            Priority.SYSTEM.run(() -> env.network().send(node, LockWire.WAKE, news.space()));
+            Priority.SYSTEM.run(() -> env.network().send(node, LockWire.NEWS, news));
         }
     }
 

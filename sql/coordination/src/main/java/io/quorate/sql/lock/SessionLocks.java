@@ -4,7 +4,6 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.model.LockTag;
@@ -181,11 +180,6 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         readerWaitNanos = nanos;
     }
 
-    /// Whether the cluster has the locks by which readers and schema changes wait for each other.
-    public boolean hasTimedLocks() {
-        return ClusterFeature.TIMED_READ_LOCKS.isActive(cluster.env());
-    }
-
     /// Shows the locks and waits as those of a gateway's session, in `pg_locks` and to the deadlock detector. The result ends that.
     public Runnable actFor(int gatewayProcessId) {
         processId = gatewayProcessId;
@@ -237,8 +231,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         Map<LockTag, TableLockMode> modes = new LinkedHashMap<>();
         tags.forEach(tag -> modes.put(tag, TableLockMode.ALTER));
         for (Key key : tryInOrder(modes, Scope.TRANSACTION)) {
-            boolean mayAwaitReaders =
-                    hasTimedLocks() && readerWaitNanos.applyAsLong(key.mode()) > 0;
+            boolean mayAwaitReaders = readerWaitNanos.applyAsLong(key.mode()) > 0;
             Claim.State state = mayAwaitReaders ? waitFor.apply(key.tag()) : Claim.State.WAITING;
             acquire(key.tag(), key.mode(), Scope.TRANSACTION, state);
         }
@@ -310,9 +303,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// requests to the host then try to reserve that lock for the node, which delays no other
     /// session by more than the host's recall.
     public void reserve(LockTag.CatalogObject tag) {
-        if (ClusterFeature.LOCK_NEWS.isActive(cluster.env())) {
-            reserved = tag;
-        }
+        reserved = tag;
     }
 
     /// Takes locks up to the first that is contended, and returns the rest.

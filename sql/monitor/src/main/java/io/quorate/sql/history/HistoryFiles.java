@@ -4,7 +4,6 @@ import io.quorate.common.env.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -25,7 +24,6 @@ final class HistoryFiles {
     private static final String REWRITTEN = DIRECTORY + "/rewritten";
 
     private final Disk disk;
-    private final BooleanSupplier sharesTexts;
 
     /// The hour whose file is known to be intact up to `end`; -1 if there is none.
     private long appendedHour = -1;
@@ -33,10 +31,8 @@ final class HistoryFiles {
     private long end;
     private StatementTexts appendedTexts = new StatementTexts();
 
-    /// @param sharesTexts whether a step may refer to the text of a statement in an earlier one
-    HistoryFiles(Disk disk, BooleanSupplier sharesTexts) {
+    HistoryFiles(Disk disk) {
         this.disk = disk;
-        this.sharesTexts = sharesTexts;
     }
 
     /// The length of the steps in a file that is so many hours old.
@@ -103,9 +99,9 @@ final class HistoryFiles {
     }
 
     private List<Step> pack(List<Step> steps, StatementTexts texts) {
-        boolean shares = sharesTexts.getAsBoolean();
+
         return steps.stream()
-                .map(step -> step.series() == Series.STATEMENTS ? texts.pack(step, shares) : step)
+                .map(step -> step.series() == Series.STATEMENTS ? texts.pack(step) : step)
                 .toList();
     }
 

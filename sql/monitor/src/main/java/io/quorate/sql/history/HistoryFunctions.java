@@ -8,7 +8,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.internal.NodeHistory.CpuStep;
@@ -103,7 +102,7 @@ public record HistoryFunctions(
     ///
     /// @param arguments the table's oid, or the names of a database, a schema and a table
     public void erase(@Nullable Object[] arguments) {
-        ClusterFeature.HISTORY_ERASURE.require(env);
+
         Erasure erasure =
                 arguments[0] instanceof Long oid
                         ? Erasure.ofTable(oid, reader)

@@ -5,7 +5,6 @@ import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.internal.Deadline;
-import io.quorate.common.version.ClusterFeature;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,9 +42,7 @@ final class HistoryStore {
     HistoryStore(Env env, BooleanSupplier mayWrite) {
         this.env = env;
         this.mayWrite = mayWrite;
-        files =
-                new HistoryFiles(
-                        env.disk(), () -> ClusterFeature.SHARED_HISTORY_TEXTS.isActive(env));
+        files = new HistoryFiles(env.disk());
         thread = env.tasks().startLoop("history-files", this::run);
     }
 

@@ -27,10 +27,8 @@ final class StatementTexts {
     }
 
     /// Returns the next step of the file as it is to be stored.
-    ///
-    /// @param shares whether details may be left out
-    Step pack(Step step, boolean shares) {
-        if (!shares || knownBytes > KNOWN_BYTES_MAX) {
+    Step pack(Step step) {
+        if (knownBytes > KNOWN_BYTES_MAX) {
             details.clear();
             knownBytes = 0;
         }

@@ -25,7 +25,7 @@ class HistoryFilesTest {
     private static final String FIRST_FILE = "history/500000";
 
     private final SimDisk disk = new SimDisk(new SimRandom(1));
-    private HistoryFiles files = new HistoryFiles(disk, () -> true);
+    private HistoryFiles files = new HistoryFiles(disk);
 
     @Test
     void stepsGrowWithAgeAndKeepTheirSumsForFourteenDays() throws IOException {
@@ -69,7 +69,7 @@ class HistoryFilesTest {
             try (Disk.DiskFile file = disk.open(FIRST_FILE)) {
                 file.truncate(bytes + kept);
             }
-            files = new HistoryFiles(disk, () -> true);
+            files = new HistoryFiles(disk);
             assertThat(sum()).isEqualTo(1);
             append(START, 10);
             assertThat(sum()).isEqualTo(11);
@@ -105,7 +105,7 @@ class HistoryFilesTest {
     void aJumpOfTheClockNeitherDeletesNorCoarsens(int hours) throws IOException {
         appendHours(0, 100);
         append(START + (99 + hours) * HOUR_MILLIS, 1000);
-        files = new HistoryFiles(disk, () -> true);
+        files = new HistoryFiles(disk);
         append(START + 99 * HOUR_MILLIS, 1);
         assertThat(sum() % 1000).as("what the right clock recorded").isEqualTo(101);
         assertThat(steps())

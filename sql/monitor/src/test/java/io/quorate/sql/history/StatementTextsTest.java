@@ -23,7 +23,6 @@ class StatementTextsTest {
     private static final Codec<Detail> DETAIL = Codecs.of(Detail.class);
 
     private final SimDisk disk = new SimDisk(new SimRandom(1));
-    private boolean sharesTexts = true;
 
     @Test
     void aTextIsStoredOnceAndFoundFromALaterPeriod() throws IOException {
@@ -41,24 +40,6 @@ class StatementTextsTest {
         disk.flipBit(FILE, 100, 0);
         assertThat(read(START)).extracting(StatementTextsTest::queryIdOf).containsOnly(0L);
         assertThat(calls()).isEqualTo(3);
-    }
-
-    @Test
-    void beforeTheUpgradeEachStoredEntryHasItsText() throws IOException {
-        sharesTexts = false;
-        append(START, statements(100, 1));
-        append(START + 10_000, statements(100, 1));
-        List<Entry> stored = new ArrayList<>();
-        try (StepFile file = new StepFile(disk.open(FILE))) {
-            file.read(Series.STATEMENTS, _ -> true, step -> stored.addAll(step.entries()));
-        }
-        assertThat(stored)
-                .hasSize(200)
-                .allMatch(entry -> Codecs.decode(DETAIL, entry.detail()).query().contains("x"));
-
-        sharesTexts = true;
-        append(START + 20_000, statements(100, 1));
-        assertThat(calls()).isEqualTo(300);
     }
 
     @Test
@@ -108,12 +89,12 @@ class StatementTextsTest {
     /// Appends a step as a process does that has just started.
     private void append(long startMillis, List<Entry> entries) throws IOException {
         Step step = new Step(Series.STATEMENTS, startMillis, Step.SHORTEST_MILLIS, entries);
-        new HistoryFiles(disk, () -> sharesTexts).append(List.of(step));
+        new HistoryFiles(disk).append(List.of(step));
     }
 
     private List<Entry> read(long sinceMillis) throws IOException {
         List<Entry> entries = new ArrayList<>();
-        new HistoryFiles(disk, () -> sharesTexts)
+        new HistoryFiles(disk)
                 .read(
                         new HistoryQuery(
                                 Series.STATEMENTS, sinceMillis, 2 * START, 0, Entry.ANY_ROLE),

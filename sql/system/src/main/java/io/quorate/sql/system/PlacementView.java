@@ -3,7 +3,6 @@ package io.quorate.sql.system;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.internal.PlacementRule;
@@ -69,8 +68,7 @@ public final class PlacementView {
                 (context, scan) -> fill(client, meta, context, scan),
                 null,
                 List.of(),
-                new SystemView.Traits(
-                        false, ClusterFeature.REPLICA_ZONES.since(), SystemView.Readership.PUBLIC));
+                new SystemView.Traits(false, 6, SystemView.Readership.PUBLIC));
     }
 
     private static void fill(

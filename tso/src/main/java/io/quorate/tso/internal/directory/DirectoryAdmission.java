@@ -11,7 +11,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
 import io.quorate.common.internal.Periodic;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.Founding;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
@@ -108,8 +107,8 @@ public final class DirectoryAdmission implements AutoCloseable {
                             return true;
                         });
         AtomicBoolean hasStarted = new AtomicBoolean();
-        nodes.subscribe(_ -> {
-            if (ClusterFeature.DIRECTORY_CLAIMS.isActive(env) && !hasStarted.getAndSet(true)) {
+        nodes.subscribe(map -> {
+            if (map.isReplicated() && !hasStarted.getAndSet(true)) {
                 claiming.start(RETRY_NANOS, this::claimInBackground);
             }
         });
@@ -138,9 +137,6 @@ public final class DirectoryAdmission implements AutoCloseable {
         Set<NodeId> confirming = requireVacancy();
         if (current == null || !current.map().isReplicated()) {
             return false;
-        }
-        if (!ClusterFeature.DIRECTORY_CLAIMS.isActive(env)) {
-            return true;
         }
         // Only the leader is sure to reach every node of its majority.
         if (!confirming.contains(leader)) {

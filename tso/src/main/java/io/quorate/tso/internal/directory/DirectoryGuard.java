@@ -9,7 +9,6 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.tso.nodes.DirectoryClaims;
 import java.util.Map;
 import java.util.TreeMap;
@@ -89,9 +88,6 @@ public final class DirectoryGuard implements Network.PeerGuard {
             if (refusal != null) {
                 return refusal.message();
             }
-        } else if (!state.claims().isEmpty()
-                && !ClusterFeature.DIRECTORY_CLAIMS.isSupportedBy(release)) {
-            return "the release of node %d is too old for the cluster".formatted(peer.value());
         }
         DirectoryState own = state;
         if (own.isWaiting()) {

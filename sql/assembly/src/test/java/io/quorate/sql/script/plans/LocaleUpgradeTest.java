@@ -9,6 +9,7 @@ import io.quorate.sql.script.OldData;
 import io.quorate.sql.script.Statements;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,11 +21,17 @@ final class LocaleUpgradeTest {
     private static final String LETTERS =
             "SELECT 'é' COLLATE %1$s ~ '\\w', upper('ß' COLLATE %1$s)";
 
-    private final LoneNode node = new LoneNode();
-    private final QuorateSql engine;
+    private LoneNode node;
+    private QuorateSql engine;
 
-    LocaleUpgradeTest() {
-        OldData.load("old-locales", node.store(), node);
+    @BeforeEach
+    void start() {
+        load("old-locales");
+    }
+
+    private void load(String oldData) {
+        node = new LoneNode();
+        OldData.load(oldData, node.store(), node);
         engine = node.engine();
     }
 
@@ -50,10 +57,7 @@ final class LocaleUpgradeTest {
 
     @Test
     void cUtf8HasTheRulesOfTheCLibraryFromVersion6() {
-        node.setClusterVersion(5);
-        run("quorate", "CREATE DATABASE held LOCALE 'C.UTF-8'");
-        run("quorate", "CREATE COLLATION held (locale = 'C.UTF-8')");
-        node.setClusterVersion(6);
+        load("c-utf8");
         Map.of("fresh", "", "asked", " COLLATION_VERSION 'quorate 4'")
                 .forEach((name, option) ->
                         run("quorate", "CREATE DATABASE " + name + " LOCALE 'C.UTF-8'" + option));

@@ -188,14 +188,10 @@ final class ValuesVersionTest {
 
     @Test
     void aDatabaseOfAnEarlierReleaseKeepsItsStemsUntilItsOwnerDecides() {
-        node.setClusterVersion(5);
-        assertThat(all(session, TO_18)).contains("cluster version 6");
-        assertThat(all(session, "ALTER DATABASE quorate POSTGRES_VALUES 18"))
-                .startsWith("ERROR 0A000");
+        run(TO_18 + " POSTGRES_VALUES 15");
         run("CREATE TABLE t AS SELECT to_tsvector('english', 'added') AS words");
         String search = "SELECT count(*) FROM t WHERE words @@ to_tsquery('english', 'added')";
 
-        node.setClusterVersion(6);
         assertThat(all(session, TO_18)).contains("public.t.words holds their stems");
         assertThat(last(session, VALUES)).isEqualTo("15");
         assertThat(last(session, search)).isEqualTo("1");

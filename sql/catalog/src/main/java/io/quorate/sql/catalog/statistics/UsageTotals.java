@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// The cluster's usage counters, either of the tables of one database or of all databases themselves.
 ///
 /// @param resetMillis by database, the time of its last reset since 1970
-/// @param unanalyzedRows by table, the rows that have changed since its last ANALYZE. Null before
-///     cluster version 6, when nothing about ANALYZE is counted
+/// @param unanalyzedRows by table, the rows that have changed since its last ANALYZE. Null in
+///     totals that have nothing about ANALYZE
 public record UsageTotals(
         UsageTally counts, Map<Long, Long> resetMillis, @Nullable Map<Long, Long> unanalyzedRows) {
     /// For counts of scans and changed rows alone.
@@ -16,7 +16,7 @@ public record UsageTotals(
         this(counts, Map.of(), null);
     }
 
-    /// Returns a counter about ANALYZE, or null while those are not counted.
+    /// Returns a counter about ANALYZE, or null if these totals lack them.
     public @Nullable Long ofAnalyses(UsageCounter counter) {
         return unanalyzedRows == null ? null : get(counter);
     }

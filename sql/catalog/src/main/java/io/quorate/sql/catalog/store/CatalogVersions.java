@@ -1,10 +1,8 @@
 package io.quorate.sql.catalog.store;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
-import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
@@ -12,12 +10,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
-import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
-import io.quorate.sql.catalog.part.IndexAttribute;
-import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
-import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.version.BuiltIn;
@@ -59,7 +53,7 @@ public final class CatalogVersions {
 
     private void add(Catalog catalog) {
         for (DatabaseDescriptor database : catalog.databases()) {
-            addObject(database);
+
             database.embedded().forEach(this::addObject);
         }
         for (SchemaObjects objects : catalog.scopes().values()) {
@@ -69,43 +63,16 @@ public final class CatalogVersions {
 
     private void addObject(CatalogObject object) {
         switch (object) {
-            case DatabaseDescriptor database -> {
-                required.addIf(
-                        database.valuesVersion() != ValuesVersion.DEFAULT,
-                        ClusterFeature.NEWER_VALUES);
-                required.addIf(database.locale().followsCtype(), ClusterFeature.CTYPE_RULES);
-            }
-            case CollationDescriptor collation ->
-                    required.addIf(collation.followsCtype(), ClusterFeature.CTYPE_RULES);
             case TableDescriptor table -> add(table);
             case ViewDescriptor view -> add(view);
             case TypeDescriptor type -> add(type);
             case RoutineDescriptor routine -> add(routine);
-            case DatabaseDescriptor.Extension extension -> {
-                add(AvailableExtension.of(extension));
-                required.addIf(!extension.altered().isEmpty(), ClusterFeature.EXTENSION_FUNCTIONS);
-            }
+            case DatabaseDescriptor.Extension extension -> add(AvailableExtension.of(extension));
             default -> {}
         }
     }
 
     private void add(TableDescriptor table) {
-        required.addIf(table.placement().replicaZones() != null, ClusterFeature.REPLICA_ZONES);
-        required.addIf(
-                !table.computed().equals(ComputedData.UNKNOWN), ClusterFeature.COMPUTED_DATA);
-        required.addIf(
-                table.secondary().stream().anyMatch(IndexDescriptor::isPrimaryKey),
-                ClusterFeature.DEFERRED_PRIMARY_KEYS);
-        required.addIf(
-                table.checks().stream().anyMatch(check -> !check.isEnforced())
-                        || table.foreignKeys().stream().anyMatch(key -> !key.isEnforced())
-                        || table.notNulls().stream()
-                                .anyMatch(each -> !each.validated() || each.noInherit()),
-                ClusterFeature.CONSTRAINT_STATES);
-        required.addIf(
-                table.secondary().stream()
-                        .anyMatch(index -> index.attribute(IndexAttribute.Recorded.class) != null),
-                ClusterFeature.INDEX_RECORDS);
         for (ColumnDescriptor column : table.columns()) {
             required.add(column.type());
             addConstants(column.defaultSql());

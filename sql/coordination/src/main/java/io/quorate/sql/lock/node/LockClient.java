@@ -10,7 +10,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Cadence;
 import io.quorate.common.internal.Periodic;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockSpace;
@@ -112,8 +111,8 @@ public final class LockClient {
         left.await(env, LEAVE_NANOS);
     }
 
-    /// The host has news.
-    public void wake() {
+    /// Has the node report soon, and so fetch what the host knows.
+    private void wake() {
         wakeups.post(Wakeup.FETCH);
     }
 
@@ -329,8 +328,7 @@ public final class LockClient {
         }
         boolean isAnswered = false;
         try {
-            NodeClaims.Report report =
-                    claims.begin(isAwaited, ClusterFeature.LOCK_NEWS.isActive(env));
+            NodeClaims.Report report = claims.begin(isAwaited);
             LockSync.Reply reply = new LockSync.Reply.NotHost();
             try {
                 reply = host.apply(report.sync());

@@ -438,8 +438,7 @@ final class NodeClaims {
     /// Begins the next report. [#finish] must follow before another begins.
     ///
     /// @param isAwaited whether a session needs the lease
-    /// @param withHint whether the host can read a [SchemaHint]
-    Report begin(boolean isAwaited, boolean withHint) {
+    Report begin(boolean isAwaited) {
         return get(() -> {
             LockLease current = lease;
             Map<LockTag, List<Claim>> changed = new LinkedHashMap<>();
@@ -456,7 +455,7 @@ final class NodeClaims {
                                     ? Intent.PROCEED
                                     : Intent.RENEW,
                             Collections.unmodifiableMap(changed),
-                            withHint ? schema : null);
+                            schema);
             return new Report(sync, changes, clock.bootNanos());
         });
     }

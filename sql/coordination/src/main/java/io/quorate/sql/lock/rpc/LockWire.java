@@ -6,7 +6,6 @@ import io.quorate.common.codec.Fixed;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.Network.Topic;
 import io.quorate.sql.lock.model.LockListing;
-import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.rpc.LockSync.Reply;
 import io.quorate.txn.api.WaitGraph.Blocker;
 import java.util.List;
@@ -30,10 +29,6 @@ public final class LockWire {
 
     public static final Topic<LockNews> NEWS =
             new Topic<>("lock-news", Codecs.versioned(1, LockNews.class));
-
-    /// From the host to a node, which should report soon. [#NEWS] replaces it from cluster version 6.
-    public static final Topic<LockSpace> WAKE =
-            new Topic<>("lock-wake", Codecs.versioned(1, LockSpace.class));
 
     public static final Service<WhoBlocks, List<Blocker>> BLOCKERS =
             new Service<>(

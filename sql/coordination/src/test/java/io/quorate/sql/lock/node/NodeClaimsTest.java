@@ -45,7 +45,7 @@ class NodeClaimsTest {
                             .toList();
             started.await();
             mark(claims, Map.of(TABLE, WEAK.bit()));
-            List<Claim> reported = claims.begin(false, true).sync().claims().get(TABLE);
+            List<Claim> reported = claims.begin(false).sync().claims().get(TABLE);
             for (Thread session : sessions) {
                 session.join();
             }
@@ -59,7 +59,7 @@ class NodeClaimsTest {
     void aReplyThatNewsHasOvertakenRemovesNoMark() {
         NodeClaims claims = new NodeClaims(LockSpace.TABLES, new StoppedClock());
         mark(claims, Map.of());
-        NodeClaims.Report report = claims.begin(false, true);
+        NodeClaims.Report report = claims.begin(false);
         assertThat(claims.receive(stateOf(1, 3, Map.of(TABLE, WEAK.bit())))).isTrue();
         claims.finish(report, stateOf(1, 2, Map.of()));
         assertThat(claims.isContended(TABLE, WEAK)).isTrue();
@@ -88,7 +88,7 @@ class NodeClaimsTest {
     }
 
     private static void mark(NodeClaims claims, Map<LockTag, Integer> modes) {
-        claims.finish(claims.begin(true, true), stateOf(1, 1 + modes.size(), modes));
+        claims.finish(claims.begin(true), stateOf(1, 1 + modes.size(), modes));
     }
 
     private static LockSync.Reply.Renewed stateOf(

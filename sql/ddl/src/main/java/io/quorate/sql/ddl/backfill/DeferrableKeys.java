@@ -1,9 +1,7 @@
 package io.quorate.sql.ddl.backfill;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
-import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -13,7 +11,7 @@ import java.util.stream.Stream;
 /// Decides where a primary key is stored. An ordinary key addresses the rows. A deferrable key may
 /// repeat until the commit, so it gets a secondary index, and the rows get hidden ids.
 ///
-/// Before cluster version 6, a deferrable key addresses the rows too, and cannot be deferred. Such a
+/// A deferrable key from before cluster version 6 addresses the rows too, and cannot be deferred. Such a
 /// table keeps its form, its regions and its speed until REINDEX names the key.
 public final class DeferrableKeys {
     private DeferrableKeys() {}
@@ -25,24 +23,14 @@ public final class DeferrableKeys {
         if (!declared.isDeferrableRowKey()) {
             return declared;
         }
-        ClusterFeature feature = ClusterFeature.DEFERRED_PRIMARY_KEYS;
-        if (session.changes().allows(feature)) {
-            return declared.asSecondaryKey()
-                    .withoutIcuVersion()
-                    .withOrders(
-                            declared.columnIds().stream()
-                                    .flatMap(id -> columns.stream().filter(each -> each.id() == id))
-                                    .map(column -> IndexCollations.inKey(column, false, session))
-                                    .toList());
-        }
-        if (declared.deferral() == Deferral.INITIALLY_DEFERRED) {
-            throw ClusterFeature.refusal(feature.description(), feature.since());
-        }
-        session.warn(
-                "01000",
-                "primary key \"%s\" cannot be deferred until REINDEX INDEX rebuilds it under cluster version %d"
-                        .formatted(declared.name(), feature.since()));
-        return declared;
+
+        return declared.asSecondaryKey()
+                .withoutIcuVersion()
+                .withOrders(
+                        declared.columnIds().stream()
+                                .flatMap(id -> columns.stream().filter(each -> each.id() == id))
+                                .map(column -> IndexCollations.inKey(column, false, session))
+                                .toList());
     }
 
     /// Returns the form in which REINDEX of the primary index writes a table.

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.collation;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -84,8 +83,7 @@ public record LocaleOptions(DdlSession session) {
 
     /// Whether a new database or collation with the order of code points gets the C library's rules for this `LC_CTYPE`.
     boolean followsCtype(String ctype) {
-        return LibcLocales.knowsUnicode(ctype)
-                && session.changes().allows(ClusterFeature.CTYPE_RULES);
+        return LibcLocales.knowsUnicode(ctype);
     }
 
     /// With the locale of its template, a database also has the template's classes.

@@ -4,7 +4,6 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.ddl.recompute.Recomputation;
@@ -31,12 +30,6 @@ record ValuesChange(long oid, DdlSession session) {
         ValuesVersion from = database().valuesVersion();
         ValuesVersion to = database().postgresVersion().ownValues();
         if (from == to) {
-            return;
-        }
-        if (!changes.allows(ClusterFeature.NEWER_VALUES)) {
-            session.notice(
-                    "00000",
-                    kept("others need cluster version " + ClusterFeature.NEWER_VALUES.since(), to));
             return;
         }
         List<String> columns =

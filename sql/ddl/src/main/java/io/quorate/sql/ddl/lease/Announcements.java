@@ -7,7 +7,6 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.store.CatalogEdits;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.LockAuthority;
@@ -48,7 +47,7 @@ public final class Announcements {
     private final ClusterMeta meta;
 
     /// @param rows those in which the version differs from the one before; null if the receiver has to read them
-    /// @param commit the version's commit timestamp; null if it is unknown, or before cluster version 6
+    /// @param commit the version's commit timestamp; null if it is unknown
     /// @param seen the sender's last timestamp of the oracle; null without `commit`
     public record Announcement(
             long version,
@@ -87,10 +86,6 @@ public final class Announcements {
     public void spread(long version, CatalogEdits edits, Timestamp commit) {
         List<CatalogEdits.Row> rows = edits.bytes() <= ROWS_BYTES_MAX ? edits.rows() : null;
         List<NodeId> nodes = meta.nodes();
-        if (!ClusterFeature.TIMED_ANNOUNCEMENTS.isActive(env)) {
-            send(new Announcement(version, rows, null, null), nodes, Map.of());
-            return;
-        }
         Map<NodeId, Promise<Boolean>> told = Map.of();
         LockAuthority authority = meta.lockAuthority();
         NodeId leader = authority == null ? null : authority.leader();

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
@@ -154,7 +153,7 @@ final class GrantTargets {
             }
             // Release 0.5.0 accepts the statement from every role, and leaves the system relations
             // out. So those that the role cannot grant are skipped.
-            if (kind == Kind.TABLE && session.changes().allows(ClusterFeature.SYSTEM_GRANTS)) {
+            if (kind == Kind.TABLE) {
                 schema.systemViews().stream()
                         .filter(view -> view.takesGrants() && view.schema().equals(name.last()))
                         .map(Securable::of)
@@ -174,15 +173,6 @@ final class GrantTargets {
                         .filter(each -> each.namespace().equals(namespace))
                         .map(Securable::of)
                         .toList();
-        if (!members.isEmpty() && !session.changes().allows(ClusterFeature.EXTENSION_FUNCTIONS)) {
-            Grants.warn(
-                    statement.revoke(),
-                    true,
-                    "the functions of extensions, which needs cluster version "
-                            + ClusterFeature.EXTENSION_FUNCTIONS.since(),
-                    session);
-            return List.of();
-        }
         List<Securable> changeable = new ArrayList<>();
         for (Securable member : members) {
             if (session.principal().owns(member)

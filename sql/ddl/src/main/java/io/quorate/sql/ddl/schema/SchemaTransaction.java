@@ -377,14 +377,6 @@ public final class SchemaTransaction {
             temporary.change(objects -> objects.with(rights));
             return;
         }
-        if (AvailableExtension.withFunction(
-                        rights.object(), catalog().database(temporary.database()))
-                != null) {
-            ClusterFeature.EXTENSION_FUNCTIONS.require(manager.env());
-        }
-        if (known().systemView(rights.object()) != null) {
-            ClusterFeature.SYSTEM_GRANTS.require(manager.env());
-        }
         boolean isOfDatabase = catalog().database(rights.object()) != null;
         changeRow(
                 new CatalogDiff.Row(
@@ -416,7 +408,7 @@ public final class SchemaTransaction {
         Catalog changed = catalog().withSetting(name, value);
         for (ClusterDefaults level : ClusterDefaults.values()) {
             if (value != null && level.has(name)) {
-                ClusterFeature.CLUSTER_DEFAULTS.require(manager.env());
+
                 level.checkSize(changed.settings());
             }
         }

@@ -10,7 +10,6 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.catalog.statistics.UsageTally;
@@ -146,10 +145,9 @@ public final class ClusterUsage {
     ///
     /// @param onUnsaved takes each node whose latest counts are missing
     UsageTotals read(long scope, UsageTally own, Consumer<NodeId> onUnsaved) {
-        boolean countsAnalyses = ClusterFeature.ANALYZE_COUNTERS.isActive(env);
+
         Collection<Reply> replies = saveAll(Request.SAVE, onUnsaved);
-        return store.read(
-                scope, own, countsAnalyses ? changedRows(replies, schemas.catalog()) : null);
+        return store.read(scope, own, changedRows(replies, schemas.catalog()));
     }
 
     /// @param onUnsaved takes each node that may still add older counts

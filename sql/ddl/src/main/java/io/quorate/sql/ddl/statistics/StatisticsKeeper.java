@@ -5,7 +5,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
@@ -99,9 +98,6 @@ public final class StatisticsKeeper implements JobSource {
     public List<Count> counted(long table, boolean isAutomatic, Runnable analysis) {
         long startNanos = env.clock().nanos();
         analysis.run();
-        if (!ClusterFeature.ANALYZE_COUNTERS.isActive(env)) {
-            return List.of();
-        }
         Kind runs = isAutomatic ? Kind.AUTOMATIC_ANALYSES : Kind.ANALYSES;
         Kind duration = isAutomatic ? Kind.AUTOMATIC_ANALYSIS_MICROS : Kind.ANALYSIS_MICROS;
         Kind end = isAutomatic ? Kind.LAST_AUTOMATIC_ANALYSIS : Kind.LAST_ANALYSIS;

@@ -106,7 +106,7 @@ final class UsageStore {
     }
 
     /// @param counts to which the saved ones are added
-    UsageTotals read(long scope, UsageTally counts, @Nullable Map<Long, Long> unanalyzedRows) {
+    UsageTotals read(long scope, UsageTally counts, Map<Long, Long> unanalyzedRows) {
         return transactions.dryRun(transaction -> {
             forEach(
                     transaction,

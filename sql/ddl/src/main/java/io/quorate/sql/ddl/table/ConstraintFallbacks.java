@@ -1,7 +1,6 @@
 package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -26,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Replaces the constraints of PostgreSQL 18 that cannot be stored, each with a notice. The catalogs
 /// of version 15 cannot show a NOT NULL that is NOT VALID or NO INHERIT, so it becomes a CHECK there.
-/// Before cluster version 6 it does so in every database, and a NOT ENFORCED constraint is left out.
-/// Later that is left out only if it is invalid, because release 0.5.0 accepted any.
+/// A NOT ENFORCED constraint is left out if it is invalid, because release 0.5.0 accepted any.
 public record ConstraintFallbacks(DdlSession session) {
     /// The SQLSTATEs that blame a definition, and not the transaction or the cluster.
     private static final Pattern INVALID = Pattern.compile("(?:0A|22|3F|42)...|55000");
@@ -53,8 +51,7 @@ public record ConstraintFallbacks(DdlSession session) {
                 noteName(written);
                 yield written;
             }
-            case Constraint written when written.notEnforced() ->
-                    storesStates() ? permitted(written) : leftOut(written);
+            case Constraint written when written.notEnforced() -> permitted(written);
             default -> node;
         };
     }
@@ -147,22 +144,13 @@ public record ConstraintFallbacks(DdlSession session) {
         return INVALID.matcher(error.sqlState()).matches();
     }
 
-    private boolean storesStates() {
-        return session.changes().allows(ClusterFeature.CONSTRAINT_STATES);
-    }
-
-    private static Constraint leftOut(Constraint written) {
-        return new Constraint.WithoutEffect(
-                written.name(), subject(written.name()), written.position());
-    }
-
     private static String subject(@Nullable Name name) {
         return "NOT ENFORCED constraint" + (name == null ? "" : " \"" + name.text() + "\"");
     }
 
     private boolean needsCheck(Constraint.NotNullOn written) {
         return (written.notValid() || written.noInherit())
-                && !(storesStates() && session.changes().known().has(Difference.NAMED_NOT_NULL));
+                && !session.changes().known().has(Difference.NAMED_NOT_NULL);
     }
 
     private void noteName(Constraint.NotNullOn written) {

@@ -1,6 +1,5 @@
 package io.quorate.sql.session.setting;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 import java.util.Locale;
@@ -18,14 +17,6 @@ public final class SettingVersions {
                         required.add(
                                 since(name.toLowerCase(Locale.ROOT)),
                                 "a default for \"" + name + "\""));
-    }
-
-    /// Throws 0A000 unless every node knows the values `mod` and `all` of `log_statement`.
-    public static void checkStatementLog(int clusterVersion) {
-        ClusterFeature feature = ClusterFeature.STATEMENT_LOG;
-        if (clusterVersion < feature.since()) {
-            throw ClusterFeature.refusal(feature.description(), feature.since());
-        }
     }
 
     private static int since(String name) {

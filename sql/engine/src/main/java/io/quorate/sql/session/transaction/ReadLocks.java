@@ -112,8 +112,7 @@ public final class ReadLocks {
                 && !hasGivenUp
                 && role != Role.LEAF
                 && !active.isReadOnly()
-                && active.awaitsSchemaChanges()
-                && locks.hasTimedLocks();
+                && active.awaitsSchemaChanges();
     }
 
     /// Waits for a lock of a plan.

@@ -4,7 +4,6 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.algebra.Exprs;
@@ -59,7 +58,6 @@ import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.UtilityServices;
-import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.SessionScope;
@@ -70,7 +68,6 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -525,18 +522,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     private Map<String, String> storable(Map<String, String> values) {
         values.keySet().forEach(name -> SettingVersions.check(name, clusterVersion()));
-        int since = ClusterFeature.STATEMENT_LOG.since();
-        if (!values.containsKey(LogSettings.STATEMENT) || clusterVersion() >= since) {
-            return values;
-        }
-        // Release 0.5.0 skips it too, so that dumps of PostgreSQL load.
-        warn(
-                "01000",
-                "\"%s\" has no effect on a role or database before cluster version %d"
-                        .formatted(LogSettings.STATEMENT, since));
-        Map<String, String> others = new LinkedHashMap<>(values);
-        others.remove(LogSettings.STATEMENT);
-        return others;
+        return values;
     }
 
     @Override

@@ -464,10 +464,6 @@ public final class StatementDispatcher implements ClientStatements {
                         ClusterDefaults.nameOf(name), services.env().clusterVersion());
             }
         });
-        String logged = changed.get(LogSettings.STATEMENT);
-        if ("mod".equals(logged) || "all".equals(logged)) {
-            SettingVersions.checkStatementLog(services.env().clusterVersion());
-        }
         if (changed.get(LogSettings.LEVEL) != null && !services.logSettings().appliesLevel()) {
             session.warn(
                     "01000", "\"log_min_messages\" has no effect on a node inside an application");

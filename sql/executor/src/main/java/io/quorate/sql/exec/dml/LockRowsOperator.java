@@ -33,15 +33,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Locks the rows that pass, for FOR UPDATE and its weaker forms. After a row that is newer than the snapshot, the
 /// transaction has the statement run again, and its third run [rechecks][Rechecker] the row. A cursor cannot run again. It always
-/// rechecks, and follows a row whose key has changed. Below cluster version 6 it cannot tell where a row has gone, and ends with
-/// the matching rows that the same commit wrote.
+/// rechecks, and follows a row whose key has changed.
 ///
 /// Rows that are certain to be asked for are locked in batches. No other row is locked before it is asked for.
 public final class LockRowsOperator implements Operator {
     /// A region refuses a whole request for each key that is skipped.
     private static final int SKIPPING_BATCH_ROWS = 64;
 
-    private Operator input;
+    private final Operator input;
     private final PlanNode.LockRows node;
     private final Frame frame;
     private @Nullable InternalView view;
@@ -54,14 +53,9 @@ public final class LockRowsOperator implements Operator {
     private final Deque<@Nullable Object[]> locked = new ArrayDeque<>(1);
     private boolean isDrained;
 
-    /// Where a cursor has found each row that it has returned, by the row's newest keys. Looked up by key only.
-    private final Map<List<ByteSlice>, Origin> returned = new HashMap<>();
-
-    /// How often a cursor has read its input again.
-    private int pass;
-
+    /// The keys under which a cursor has found each row that it has returned, by the row's newest keys. Looked up by key only.
     /// A join may repeat the rows of one origin. Any other repetition is a row that has moved, and was met under both keys.
-    private record Origin(List<ByteSlice> keys, int pass) {}
+    private final Map<List<ByteSlice>, List<ByteSlice>> returned = new HashMap<>();
 
     private @Nullable Account returnedKeys;
 
@@ -203,21 +197,9 @@ public final class LockRowsOperator implements Operator {
             Cancellation.step();
             @Nullable Object[] row = input.next();
             if (row == null) {
-                if (!cursor.renewIfRowsAreGone()) {
-                    return null;
-                }
-                pass++;
-                input.close();
-                input = frame.operator(node.input());
-                input.open();
-                continue;
+                return null;
             }
-            Origin origin = new Origin(keysOf(row), pass);
-            if (pass > 0
-                    && (isRepeated(origin.keys(), origin)
-                            || origin.keys().stream().noneMatch(cursor::isCandidate))) {
-                continue;
-            }
+            List<ByteSlice> origin = keysOf(row);
             @Nullable Object[] latest = lockLatest(cursor, row);
             if (latest != null && !isRepeated(keysOf(latest), origin)) {
                 noteReturned(keysOf(latest), origin);
@@ -233,11 +215,11 @@ public final class LockRowsOperator implements Operator {
                 .toList();
     }
 
-    private boolean isRepeated(List<ByteSlice> keys, Origin origin) {
+    private boolean isRepeated(List<ByteSlice> keys, List<ByteSlice> origin) {
         return !returned.getOrDefault(keys, origin).equals(origin);
     }
 
-    private void noteReturned(List<ByteSlice> keys, Origin origin) {
+    private void noteReturned(List<ByteSlice> keys, List<ByteSlice> origin) {
         if (returned.put(keys, origin) != null) {
             return;
         }

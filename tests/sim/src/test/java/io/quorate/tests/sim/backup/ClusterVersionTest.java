@@ -13,25 +13,17 @@ import org.junit.jupiter.api.io.TempDir;
 /// A backup is restored only into a cluster that has reached the version of its catalog.
 final class ClusterVersionTest {
     @Test
-    void aBackupOfVersionFiveIsRestoredWhileThatVersionIsHeld(@TempDir Path directory) {
-        try (BackupCluster source = new BackupCluster(0, 0, new VersionRange(4, 5))) {
+    void aBackupOfVersionSixIsRestoredWhileThatVersionIsHeld(@TempDir Path directory) {
+        try (BackupCluster source = new BackupCluster(0, 0, new VersionRange(5, 6))) {
             source.client(() -> {
                 source.sql("CREATE TABLE t (k int) WITH (colocate = off, leader_zone = a)");
                 source.sql("ALTER DATABASE quorate SET leader_zone = b");
                 source.sql("ALTER SYSTEM SET leader_zone = c");
-                for (String later :
-                        List.of(
-                                "ALTER TABLE t SET (replica_zones = a)",
-                                "ALTER DATABASE quorate SET replica_zones = a",
-                                "ALTER SYSTEM SET replicas = 3")) {
-                    assertThatThrownBy(() -> source.sql(later))
-                            .hasMessageEndingWith("needs cluster version 6");
-                }
                 source.backup(directory, false, Duration.ZERO);
                 return true;
             });
         }
-        try (BackupCluster same = new BackupCluster(1, 1, new VersionRange(4, 5))) {
+        try (BackupCluster same = new BackupCluster(1, 1, new VersionRange(5, 6))) {
             same.client(() -> {
                 same.restore(directory, null);
                 assertThat(same.sql("SELECT unnest(reloptions) FROM pg_class WHERE relname = 't'"))
@@ -122,7 +114,7 @@ final class ClusterVersionTest {
                 return true;
             });
         }
-        try (BackupCluster held = new BackupCluster(1, 1, new VersionRange(5, 5))) {
+        try (BackupCluster held = new BackupCluster(1, 1, new VersionRange(6, 6))) {
             held.client(() -> {
                 assertThatThrownBy(() -> held.restore(directory, null))
                         .hasMessage(

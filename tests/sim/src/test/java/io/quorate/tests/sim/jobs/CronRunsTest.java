@@ -2,7 +2,6 @@ package io.quorate.tests.sim.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.parse.Parser;
 import io.quorate.testing.LongTier;
@@ -282,12 +281,6 @@ final class CronRunsTest {
         admin.run("FLASHBACK SCHEMA public TO BEFORE DROP");
         admin.run("SELECT cron.alter_job(1, command => 'VALUES (1), (2), (3)')");
         awaitMessage(admin, "3 rows");
-    }
-
-    @Test
-    void theExtensionWaitsForClusterVersion6() {
-        scenario.startAs(new VersionRange(4, 5));
-        assertThat(scenario.connect(1).query("CREATE EXTENSION pg_cron")).isEqualTo("ERROR 0A000");
     }
 
     @Test

@@ -101,22 +101,19 @@ class ReplacedDirectorySimTest {
     @Nested
     class InAnUpgrade extends Scenario {
         InAnUpgrade() {
-            cluster.startAs(new VersionRange(4, 5));
+            cluster.startAs(new VersionRange(5, 6));
         }
 
         @Test
-        void aRebuildUnderAHoldIsRecordedWhenTheVersionRises() {
+        void aRebuildUnderAHoldIsRecorded() {
             world.run(
                     cluster.node(FIRST).env(),
-                    () -> HoldFile.write(cluster.node(FIRST).env().disk(), 5));
+                    () -> HoldFile.write(cluster.node(FIRST).env().disk(), 6));
             for (NodeId node : Cluster.NODES) {
                 cluster.restartAs(node, VersionRange.SUPPORTED);
                 await("the node is back", cluster::isWhole);
             }
             Runnable startOnFormer = rebuild();
-            assertThat(Cluster.NODES).noneMatch(this::hasClaims);
-
-            run(1, "ADMIN UPGRADE CLUSTER");
             world.runFor(Duration.ofSeconds(2));
             assertThat(Cluster.NODES).allMatch(this::hasClaims);
             assertLosesNoCommit(startOnFormer);

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /// A cluster leaves a retired version only with all nodes stopped, and keeps its hold.
 final class RetiredVersionTest {
-    private static final VersionRange OLD = new VersionRange(2, 4);
-    private static final VersionRange PREVIOUS = new VersionRange(4, 5);
+    private static final VersionRange OLD = new VersionRange(4, 5);
+    private static final VersionRange PREVIOUS = new VersionRange(5, 6);
     private static final VersionRange NEW = VersionRange.SUPPORTED;
 
     private final Scenario scenario = new Scenario();
@@ -53,7 +53,7 @@ final class RetiredVersionTest {
         restart(NEW, 1);
         assertRefused("Stop all nodes");
         restart(OLD, 1);
-        assertServesAt(4);
+        assertServesAt(5);
     }
 
     @Test
@@ -62,72 +62,90 @@ final class RetiredVersionTest {
         restart(NEW, 1, 2);
         scenario.world.runFor(Duration.ofSeconds(10));
         restart(OLD, 1, 2, 3);
-        assertServesAt(4);
+        assertServesAt(5);
     }
 
     @Test
     void aHoldMovesToTheOldestSupportedVersion() {
-        hold(2, 4);
+        hold(2, 5);
         restart(NEW, 1, 2, 3);
-        assertServesAt(5);
+        assertServesAt(6);
         restart(NEW, 1, 2, 3);
         scenario.world.runFor(Duration.ofSeconds(10));
-        assertServesAt(5);
+        assertServesAt(6);
         scenario.connect(1).run("ADMIN UPGRADE CLUSTER");
         assertServesAt(NEW.newest());
     }
 
     @Test
     void aClusterThatThePreviousReleaseHoldsUpgradesOnceAllNodesRunTheNewOne() {
-        hold(2, 4);
+        hold(2, 5);
         restart(PREVIOUS, 1, 2, 3);
-        assertServesAt(4);
+        assertServesAt(5);
         restart(NEW, 2);
-        assertRefused("other nodes run at cluster version 4");
+        assertRefused("other nodes run at cluster version 5");
         restart(PREVIOUS, 2);
         scenario.world.runFor(Duration.ofSeconds(10));
-        assertServesAt(4);
+        assertServesAt(5);
 
         restart(NEW, 1, 2, 3);
-        assertServesAt(5);
+        assertServesAt(6);
         restart(PREVIOUS, 2);
+        assertServesAt(6);
+    }
+
+    @Test
+    void aHeldClusterOfThePreviousReleaseUpgradesNodeByNodeOnceItIsConfirmed() {
+        hold(2, 5);
+        restart(PREVIOUS, 1, 2, 3);
         assertServesAt(5);
+        restart(NEW, 1);
+        assertRefused("ADMIN UPGRADE CLUSTER");
+
+        restart(PREVIOUS, 1);
+        scenario.world.runFor(Duration.ofSeconds(10));
+        scenario.connect(2).run("ADMIN UPGRADE CLUSTER");
+        for (int node = 1; node <= 3; node++) {
+            assertServesAt(6);
+            restart(NEW, node);
+        }
+        assertServesAt(NEW.newest());
     }
 
     @Test
     void theConsentOfThePreviousReleaseDoesNotCount() {
         scenario.machine(3).kill();
         restart(NEW, 1, 2);
-        // Release 0.5.0 serves this while it starts, and cannot describe its cluster yet.
+        // Release 0.6.0 serves this while it starts, and cannot describe its cluster yet.
         Codec<Boolean> empty = Codecs.versioned(1, Codecs.NOTHING);
-        Service<Boolean, Boolean> consent = new Service<>("migration-consent", empty, empty);
+        Service<Boolean, Boolean> consent = new Service<>("migration-consent-5", empty, empty);
         scenario.machine(3).start(env -> env.network().serve(consent, (_, _) -> true));
         scenario.world.runFor(Duration.ofSeconds(10));
         restart(OLD, 1, 2);
         assertThat(scenario.connect(1).query("TABLE t")).isEqualTo("7");
-        assertThat(cluster.running()).allMatch(node -> node.env().clusterVersion() == 4);
+        assertThat(cluster.running()).allMatch(node -> node.env().clusterVersion() == 5);
     }
 
     @Test
     void aMajorityGoesOnWhenToldToAndTheLateMemberFollows() {
-        hold(1, 5);
-        hold(3, 4);
+        hold(1, 6);
+        hold(3, 5);
         scenario.machine(3).kill();
         restart(NEW, 1, 2);
         await(() ->
-                cluster.running().stream().filter(node -> node.env().clusterVersion() == 5).count()
+                cluster.running().stream().filter(node -> node.env().clusterVersion() == 6).count()
                         == 2);
         scenario.world.runFor(Duration.ofSeconds(5));
         restart(NEW, 3);
-        assertServesAt(5);
+        assertServesAt(6);
         restart(OLD, 3);
-        assertRefused("the cluster runs at version 5");
+        assertRefused("the cluster runs at version 6");
     }
 
     @Test
     void aNodeThatKnowsTheNewVersionReportsItsEndedHold() {
         scenario.upgrade();
-        hold(3, 4);
+        hold(3, 5);
         Logger logger = (Logger) LoggerFactory.getLogger(VersionMigration.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.list = new CopyOnWriteArrayList<>();
@@ -142,7 +160,7 @@ final class RetiredVersionTest {
             logger.detachAppender(lines);
             logger.setLevel(before);
         }
-        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("held=4"));
+        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("held=5"));
     }
 
     @Test

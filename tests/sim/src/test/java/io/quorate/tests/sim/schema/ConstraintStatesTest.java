@@ -17,17 +17,7 @@ final class ConstraintStatesTest {
 
     @Test
     void aKeyOfVersionFiveKeepsWorkingAndReindexConvertsIt() {
-        scenario.startAs(new VersionRange(4, 5));
-        Connection before = scenario.connect(1);
-        before.run(
-                "CREATE TABLE t (id text COLLATE \"en-x-icu\" PRIMARY KEY DEFERRABLE, n int) PARTITION BY LIST (id)");
-        before.run(
-                "CREATE TABLE old PARTITION OF t FOR VALUES IN ('a', 'b'); CREATE INDEX ON t (n)");
-        before.run(
-                "INSERT INTO t VALUES ('a', 1), ('b', 2); CREATE VIEW v AS SELECT id, n FROM t GROUP BY id");
-        assertThat(before.query("CREATE TABLE u (id int PRIMARY KEY INITIALLY DEFERRED)"))
-                .isEqualTo("ERROR 0A000");
-
+        scenario.startWith("deferrable-key");
         scenario.upgrade();
         Connection after = scenario.connect(2);
         after.run(
@@ -45,17 +35,6 @@ final class ConstraintStatesTest {
         assertThat(after.query("SELECT n FROM v ORDER BY id")).isEqualTo("2 1 3 4");
         assertThat(after.query("INSERT INTO t VALUES ('a', 5)")).isEqualTo("ERROR 23505");
         after.run("ADMIN CHECK TABLE t");
-    }
-
-    @Test
-    void versionFiveStillAcceptsTheConstraintsThatItCannotStore() {
-        scenario.startAs(new VersionRange(4, 5));
-        Connection client = scenario.connect(1);
-        client.run(AS_18);
-        client.run(
-                "CREATE TABLE t (a int CHECK (a > 0) NOT ENFORCED); ALTER TABLE t ADD NOT NULL a NOT VALID");
-        client.run("INSERT INTO t VALUES (0)");
-        assertThat(client.query("INSERT INTO t VALUES (NULL)")).isEqualTo("ERROR 23514");
     }
 
     @Test

@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// A gateway pins a table for a forwarded statement as its plan has it, and leaves it to the delegate to notice a newer
 /// version.
@@ -49,11 +47,10 @@ final class ForwardedWritersTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"4, 5", "5, 6"})
-    void duringAnUpgradeStatementsAreForwardedOnlyWithinARelease(int oldest, int newest) {
+    @Test
+    void duringAnUpgradeStatementsAreForwardedOnlyWithinARelease() {
         try (Scenario scenario = new Scenario()) {
-            scenario.startAs(new VersionRange(oldest, newest));
+            scenario.startAs(new VersionRange(5, 6));
             scenario.connect(1).run("CREATE TABLE t (id serial PRIMARY KEY, v int)");
             assertThat(forwardedAfterUpgradeOf(2, scenario)).isZero();
             assertThat(forwardedAfterUpgradeOf(1, scenario)).isPositive();

@@ -309,21 +309,12 @@ final class UnreadVersionsTest {
 
     @Test
     void changesOfOneTableOnAllNodesAllCommitDuringAnUpgrade() {
-        scenario.startAs(new VersionRange(5, 5));
+        scenario.startAs(new VersionRange(5, 6));
         scenario.connect(1).run("CREATE TABLE t (id int)");
-        List<Object> news = new ArrayList<>();
-        scenario.world
-                .network()
-                .loseMessages(message -> {
-                    if (message instanceof LockNews) {
-                        news.add(message);
-                    }
-                    return false;
-                });
         int columns = 1;
         for (NodeId upgraded : Cluster.NODES) {
-            assertThat(news).as("messages that release 0.5.0 cannot read").isEmpty();
-            scenario.cluster().restartAs(upgraded, new VersionRange(5, 6));
+
+            scenario.cluster().restartAs(upgraded, VersionRange.SUPPORTED);
             scenario.world.runFor(Duration.ofSeconds(15));
             List<Promise<String>> changes = new ArrayList<>();
             for (int node = 1; node <= 3; node++) {
@@ -333,7 +324,6 @@ final class UnreadVersionsTest {
             }
             changes.forEach(change -> assertThat(scenario.promptly(change)).isEmpty());
         }
-        assertThat(news).isNotEmpty();
         assertThat(scenario.connect(1).query(COLUMNS).split(" ", -1)).hasSize(columns);
     }
 

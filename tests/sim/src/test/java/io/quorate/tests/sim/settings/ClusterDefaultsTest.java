@@ -2,7 +2,6 @@ package io.quorate.tests.sim.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.internal.DrainWire;
@@ -138,45 +137,6 @@ final class ClusterDefaultsTest {
         logIn(QuorateSql.SUPERUSER, ofCommand)
                 .run("ALTER SYSTEM RESET ALL; ALTER ROLE ALL RESET ALL");
         assertThat(admin.query(slow)).isEqualTo("0|");
-    }
-
-    @Test
-    void newFormsWaitForTheirClusterVersion() {
-        scenario.startAs(new VersionRange(4, 5));
-        Connection admin = scenario.connect(1);
-        for (String statement :
-                List.of(
-                        "ALTER SYSTEM SET lock_timeout = 1",
-                        "ALTER ROLE ALL SET lock_timeout = 1",
-                        "ALTER SYSTEM SET log_statement = mod",
-                        "ALTER SYSTEM SET hba_rules = 'host all all all md5'",
-                        "ALTER SYSTEM SET login_throttle = off",
-                        "ALTER SYSTEM SET zone_levels = on",
-                        "GRANT SELECT ON pg_stat_database TO pg_monitor",
-                        "CREATE VIEW v AS TABLE pg_statio_user_indexes",
-                        "CREATE VIEW v AS TABLE pg_hba_file_rules",
-                        "CREATE VIEW v AS TABLE pg_file_settings")) {
-            assertThat(admin.query(statement)).as(statement).isEqualTo("ERROR 0A000");
-            assertThat(admin.lastError()).hasMessageContaining("needs cluster version 6");
-        }
-        admin.run("ALTER SYSTEM SET log_statement = none; ALTER SYSTEM RESET lock_timeout");
-        admin.run("GRANT SELECT ON ALL TABLES IN SCHEMA pg_catalog TO pg_monitor");
-        admin.run("CREATE TABLE analyzed (); ANALYZE analyzed");
-        assertThat(
-                        admin.query(
-                                "SELECT num_nonnulls(analyze_count, last_analyze) FROM pg_stat_user_tables"))
-                .isEqualTo("0");
-    }
-
-    @Test
-    void beforeItsClusterVersionAStoredAuditIsSkippedAsTheLastReleaseDoes() {
-        scenario.startAs(new VersionRange(4, 5));
-        Connection admin = scenario.connect(1);
-        for (String level : List.of("ROLE quorate", "DATABASE quorate")) {
-            admin.run("ALTER " + level + " SET log_statement = 'all'");
-            assertThat(admin.takeNotices()).singleElement().asString().contains("has no effect");
-        }
-        assertThat(admin.query("SELECT count(*) FROM pg_db_role_setting")).isEqualTo("0");
     }
 
     private Connection logIn(String user, Map<String, String> settings) {

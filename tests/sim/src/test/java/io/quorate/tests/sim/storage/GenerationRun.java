@@ -39,7 +39,8 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /// One seed: writers change rows while the cluster rises from version 5 to 6, and then while its
-/// stores begin and drop generations under splits, merges, Raft snapshots and crashes.
+/// stores begin and drop generations under splits, merges, Raft snapshots and crashes. Each node
+/// that crashes comes back as this release.
 final class GenerationRun implements AutoCloseable {
     private static final long WINDOW_MILLIS = 2_000;
     private static final String MERGES = "quorate_region_merges_total";
@@ -76,7 +77,7 @@ final class GenerationRun implements AutoCloseable {
         awaitOpen();
     }
 
-    /// Restarts the nodes as this release, while they sweep single versions.
+    /// Restarts the nodes as release 0.6.0, while they sweep single versions.
     void upgrade() {
         for (String prefix : List.of("w0/", "w1/")) {
             ModelledRows table = new ModelledRows(world, cluster, prefix, missing::remove);
@@ -89,7 +90,7 @@ final class GenerationRun implements AutoCloseable {
             split();
             readFor(random.between(200, 1_000));
             assertThat(stores.values()).noneMatch(GenerationRun::usesGenerations);
-            cluster.restartAs(node, VersionRange.SUPPORTED);
+            cluster.restartAs(node, new VersionRange(5, 6));
             awaitOpen();
         }
         await(
@@ -102,6 +103,7 @@ final class GenerationRun implements AutoCloseable {
         missing.addAll(List.of(MERGES, INGESTED, "snapshot", "replica check"));
         missing.addAll(List.of("old read", "incremental export"));
         for (NodeId node : Cluster.NODES) {
+            missing.add("upgrade of " + node);
             missing.add("drop on " + node);
             missing.add("read across generations on " + node);
         }
@@ -222,6 +224,7 @@ final class GenerationRun implements AutoCloseable {
         boolean isLong = missing.contains("snapshot") || random.chance(0.2);
         world.runFor(Duration.ofMillis(isLong ? 6_000 : random.between(0, 500)));
         cluster.restartAs(node, VersionRange.SUPPORTED);
+        missing.remove("upgrade of " + node);
         awaitOpen();
         compareReads(cluster.node(node));
     }

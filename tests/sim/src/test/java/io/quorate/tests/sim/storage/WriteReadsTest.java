@@ -112,18 +112,6 @@ class WriteReadsTest {
         stores.run(reader, "COMMIT");
     }
 
-    @Test
-    void noKeyIsMarkedAsNewBeforeClusterVersionSix(@TempDir Path directory) {
-        try (CountedStores old = new CountedStores(directory, new VersionRange(5, 5))) {
-            Connection client = old.connect(2);
-            String table = documents(old, client);
-
-            old.count(client, "BEGIN; %s; COMMIT".formatted(insert(table, 1, 64)));
-
-            assertThat(old.lookups()).hasSizeGreaterThan(64);
-        }
-    }
-
     private String documents(CountedStores on, Connection client) {
         String table = "document" + ++tables;
         on.run(client, "CREATE TABLE %s (id int PRIMARY KEY, terms int[])".formatted(table));

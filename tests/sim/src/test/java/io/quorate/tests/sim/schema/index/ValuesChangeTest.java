@@ -32,8 +32,8 @@ final class ValuesChangeTest {
 
     @Test
     void anUpgradeKeepsTheValuesAndAChangeReachesAllNodes() {
-        scenario.startAs(new VersionRange(4, 5));
-        scenario.connect(1).run(TO_18 + "; " + TABLE);
+        scenario.startAs(new VersionRange(5, 6));
+        scenario.connect(1).run(TO_18 + " POSTGRES_VALUES 15; " + TABLE);
         scenario.upgrade();
         Connection reader = scenario.connect(2);
         reader.run("ALTER TABLE t SPLIT AT (10), (20)");

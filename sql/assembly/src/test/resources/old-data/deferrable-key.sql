@@ -1,0 +1,11 @@
+-- cluster version 5
+
+CREATE TABLE t (id text COLLATE "en-x-icu" PRIMARY KEY DEFERRABLE, n int) PARTITION BY LIST (id)
+
+CREATE TABLE old PARTITION OF t FOR VALUES IN ('a', 'b')
+
+CREATE INDEX ON t (n)
+
+INSERT INTO t VALUES ('a', 1), ('b', 2)
+
+CREATE VIEW v AS SELECT id, n FROM t GROUP BY id
