@@ -2,6 +2,8 @@ package io.quorate.common.env;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
+import io.quorate.common.trace.BlockCounter;
+import io.quorate.common.trace.BlockReads;
 import io.quorate.common.trace.Breakdown;
 import io.quorate.common.trace.Phase;
 import io.quorate.common.trace.Span;
@@ -61,11 +63,15 @@ public final class Trace {
 
     private @Nullable OpenSpan innermost;
 
+    /// Null unless blocks are counted. Shared with the forks.
+    private @Nullable BlockCounter blocks;
+
     private record OpenSpan(int id, @Nullable OpenSpan parent, long startNanos) {}
 
     public Trace(TraceLevel level) {
         isTimed = level != TraceLevel.ROUND_TRIPS;
         spans = level == TraceLevel.SPANS ? new SpanBuffer() : null;
+        blocks = level == TraceLevel.BLOCKS ? new BlockCounter() : null;
     }
 
     /// That of the calling thread.
@@ -123,6 +129,24 @@ public final class Trace {
     public void noteLocking(long transaction) {
         if (isTimed && transaction != 0) {
             lockingTransaction = transaction;
+        }
+    }
+
+    /// Returns where engines count the blocks that the work reads, or null if they need not count.
+    public @Nullable BlockCounter blocks() {
+        return blocks;
+    }
+
+    /// Starts to count blocks, also on other nodes, or stops with null. Needs cluster version 7.
+    public void countBlocksInto(@Nullable BlockCounter counter) {
+        if (this != NONE) {
+            blocks = counter;
+        }
+    }
+
+    public void addBlocks(@Nullable BlockReads more) {
+        if (blocks != null && more != null) {
+            blocks.add(more);
         }
     }
 
@@ -297,6 +321,7 @@ public final class Trace {
         fork.roundTrips = roundTrips;
         fork.accountedNanos = accountedNanos;
         fork.spans = spans;
+        fork.blocks = blocks;
         fork.innermost = innermost;
         return fork;
     }
@@ -332,6 +357,9 @@ public final class Trace {
 
     /// What the handler of a call is to collect.
     public TraceLevel levelOfCalls() {
+        if (blocks != null) {
+            return TraceLevel.BLOCKS;
+        }
         if (!isTimed) {
             return TraceLevel.ROUND_TRIPS;
         }
@@ -341,6 +369,7 @@ public final class Trace {
     /// Takes what a handler has collected; null if that is only its round trips.
     public @Nullable TraceReport report() {
         if (spans == null
+                && blocks == null
                 && accountedNanos == 0
                 && keysRead == 0
                 && restarts == 0
@@ -352,12 +381,14 @@ public final class Trace {
                 takeWaits(),
                 takeLockingTransaction(),
                 spans == null ? List.of() : spans.spans(),
-                spans == null ? 0 : spans.dropped());
+                spans == null ? 0 : spans.dropped(),
+                blocks == null ? null : blocks.take());
     }
 
     /// Adds what the handler of a call has collected, when its reply arrives.
     public void addReply(Env env, long handlerRoundTrips, @Nullable TraceReport report) {
         addRoundTrips(handlerRoundTrips);
+        addBlocks(report == null ? null : report.blocks());
         if (report == null || !isTimed) {
             return;
         }

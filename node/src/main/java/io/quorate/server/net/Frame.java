@@ -134,6 +134,7 @@ sealed interface Frame {
                             case ROUND_TRIPS -> 1;
                             case BREAKDOWN -> 7;
                             case SPANS -> 8;
+                            case BLOCKS -> 10;
                         });
                 out.putVarLong(call.id());
                 out.putString(call.service());
@@ -202,11 +203,15 @@ sealed interface Frame {
             case 4 -> new Message(in.getString(), in.getRaw(in.remaining()));
             case 5 -> new Refused(in.getString());
             case 6 -> new Reply(in.getVarLong(), in.getVarLong(), in.getRaw(in.remaining()));
-            case 7, 8 ->
+            case 7, 8, 10 ->
                     new Call(
                             in.getVarLong(),
                             in.getString(),
-                            kind == 7 ? TraceLevel.BREAKDOWN : TraceLevel.SPANS,
+                            switch (kind) {
+                                case 7 -> TraceLevel.BREAKDOWN;
+                                case 8 -> TraceLevel.SPANS;
+                                default -> TraceLevel.BLOCKS;
+                            },
                             in.getRaw(in.remaining()));
             case 9 ->
                     new Reply(

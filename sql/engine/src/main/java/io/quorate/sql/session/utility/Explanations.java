@@ -5,6 +5,9 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.trace.BlockCounter;
+import io.quorate.common.trace.BlockReads;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.CompiledPlan;
@@ -29,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +44,7 @@ final class Explanations {
     private final PrepareStatements prepared;
     private final LongSupplier clock;
     private final NodeId node;
+    private final BooleanSupplier canCountBlocks;
 
     Explanations(
             SessionScope session,
@@ -53,6 +58,7 @@ final class Explanations {
         this.prepared = prepared;
         this.clock = env.clock()::nanos;
         this.node = env.node();
+        this.canCountBlocks = () -> ClusterFeature.BLOCK_COUNTS.isActive(env);
     }
 
     /// Null for an option that was not written.
@@ -62,17 +68,17 @@ final class Explanations {
             @Nullable Boolean costs,
             @Nullable Boolean timing,
             @Nullable Boolean summary,
+            boolean buffers,
             boolean json) {
         static Options of(List<Option> options) {
             Map<String, Boolean> flags = new LinkedHashMap<>();
             boolean json = false;
             for (Option option : options) {
                 switch (option.name()) {
-                    case "analyze", "verbose", "costs", "timing", "summary" ->
+                    case "analyze", "verbose", "costs", "timing", "summary", "buffers" ->
                             flags.put(option.name(), option.flag());
-                    // Quorate has no buffers and no log of its own to tell of, and tells no
-                    // settings.
-                    case "buffers", "wal", "settings" -> flags.put(option.name(), option.flag());
+                    // Quorate has no log of its own to tell of, and tells no settings.
+                    case "wal", "settings" -> flags.put(option.name(), option.flag());
                     case "format" -> json = isJson(option);
                     case "generic_plan", "memory", "serialize" ->
                             throw new QuorateException(
@@ -103,6 +109,7 @@ final class Explanations {
                     flags.get("costs"),
                     flags.get("timing"),
                     flags.get("summary"),
+                    flags.getOrDefault("buffers", false),
                     json);
         }
 
@@ -176,9 +183,15 @@ final class Explanations {
         }
         summary.put("Planning Time", (planned - start) / 1e6);
         PlanReport report;
+        BlockCounter blocks =
+                options.measures() && options.buffers() && canCountBlocks.getAsBoolean()
+                        ? new BlockCounter()
+                        : null;
         if (options.measures()) {
             long roundTripsBefore = Trace.current().roundTrips();
             ForwardedResult forwarded;
+            BlockCounter outer = Trace.current().blocks();
+            Trace.current().countBlocksInto(blocks == null ? outer : blocks);
             try (portal) {
                 portal.execute(
                         0,
@@ -186,6 +199,8 @@ final class Explanations {
                             // Only how they came about is asked for.
                         });
                 forwarded = portal.forwarded();
+            } finally {
+                Trace.current().countBlocksInto(outer);
             }
             double executionMillis = (clock.getAsLong() - planned) / 1e6;
             plan = portal.plan();
@@ -206,6 +221,9 @@ final class Explanations {
         if (!options.sums()) {
             summary.clear();
         }
+        if (blocks != null) {
+            addBlocks(blocks.take(), options, summary);
+        }
         if (options.style().verbose()) {
             summary.put("Route", portal.route().describe());
             summary.put("Planner", plan.physical().planning().path().title());
@@ -218,6 +236,16 @@ final class Explanations {
             summary.forEach((name, value) -> rows.add(new Object[] {name + ": " + text(value)}));
         }
         return new UtilityResult.Rows(rows, "EXPLAIN");
+    }
+
+    private static void addBlocks(BlockReads blocks, Options options, Map<String, Object> summary) {
+        // An EXPLAIN in a routine is part of the statement that calls it.
+        Trace.current().addBlocks(blocks);
+        summary.put("Block Cache Hits", blocks.cacheHits());
+        summary.put("Disk Reads", blocks.reads());
+        if (!Boolean.FALSE.equals(options.timing())) {
+            summary.put("Disk Read Time", blocks.readNanos() / 1e6);
+        }
     }
 
     /// A statement that is run is run as it would be if it came alone, by a plan that is known perhaps. Only

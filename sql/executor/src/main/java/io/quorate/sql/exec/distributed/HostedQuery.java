@@ -8,6 +8,7 @@ import io.quorate.common.env.Trace;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.common.trace.BlockCounter;
 import io.quorate.common.trace.TraceLevel;
 import io.quorate.sql.exec.spill.ShuffleOutput;
 import io.quorate.sql.internal.job.TaskGroup;
@@ -39,6 +40,9 @@ final class HostedQuery {
 
     /// The keys that finished tasks have read. The next reply takes them to the gateway.
     private final AtomicLong unreportedKeys = new AtomicLong();
+
+    /// The same for their blocks, if the gateway counts those.
+    private final BlockCounter unreportedBlocks = new BlockCounter();
 
     private final Promise<Boolean> end = new Promise<>();
     private final TaskGroup<TaskId, StageReply> tasks;
@@ -92,17 +96,20 @@ final class HostedQuery {
     /// Begins the task if it is new, and waits a little for its end.
     StageReply run(StageRequest.Run request) {
         heard();
-        tasks.start(request.task(), () -> carryOut(request));
+        boolean countsBlocks = Trace.current().blocks() != null;
+        tasks.start(request.task(), () -> carryOut(request, countsBlocks));
         StageReply reply = tasks.poll(request.task(), PATIENCE_NANOS);
         Trace.current().addKeysRead(unreportedKeys.getAndSet(0));
+        Trace.current().addBlocks(unreportedBlocks.take());
         return reply == null ? new StageReply.Running() : reply;
     }
 
-    private StageReply carryOut(StageRequest.Run request) {
+    private StageReply carryOut(StageRequest.Run request, boolean countsBlocks) {
         turns.acquireUninterruptibly();
         try (MemoryAccount account = new MemoryAccount(around.memory().heap().clients())) {
             StageTask work = new StageTask(around, request.assignment());
             Trace trace = new Trace(TraceLevel.BREAKDOWN);
+            trace.countBlocksInto(countsBlocks ? unreportedBlocks : null);
             StageTask.Result result =
                     trace.call(() -> new StatementMemory(account).call(work::run));
             unreportedKeys.addAndGet(trace.keysRead());
