@@ -77,6 +77,7 @@ final class EngineMonitor {
     }
 
     private void poll() {
+        engine.sampleReads();
         Health now = engine.health();
         backlog = engine.backlog();
         long compactedBefore = compactedBytes;

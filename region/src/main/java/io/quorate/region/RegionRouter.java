@@ -214,6 +214,11 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
     }
 
     @Override
+    public boolean readsSlowly() {
+        return local != null && local.readsSlowly();
+    }
+
+    @Override
     public @Nullable RegionLocation knownRoute(ByteSlice key) {
         return finder.findWithoutWaiting(key);
     }

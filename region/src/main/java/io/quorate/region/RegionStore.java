@@ -24,6 +24,7 @@ import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.MergePolicy;
+import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
@@ -411,6 +412,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     }
 
     @Override
+    public boolean readsSlowly() {
+        return engine.readsSlowly();
+    }
+
+    @Override
     public void receive(CommitNotice notice) {
         notices.receive(notice, true);
     }
@@ -422,8 +428,12 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         if (replica == null) {
             return null;
         }
-        if (!(request instanceof RegionRequest.Prewrite)) {
+        if (!(request instanceof RegionRequest.Prewrite prewrite)) {
             return replica.stage(call, batch, deadline);
+        }
+        // Staged calls would wait for the disk one after the other.
+        if (readsSlowly() && prewrite.mutations().stream().anyMatch(Mutation::mustNotExist)) {
+            return null;
         }
         WriteCost cost = WriteCost.of(request);
         if (!replica.isLeading()

@@ -1,5 +1,6 @@
 package io.quorate.region;
 
+import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.engine.EngineDirectory;
@@ -35,6 +36,12 @@ public final class StorageEngines {
     public static StorageEngine rocksWithin(
             Path directory, long memoryBytes, int openFilesMax, NodeId node) {
         return RocksEngine.open(directory, memoryBytes, openFilesMax, node);
+    }
+
+    /// Opens the engine of a running node, which also keeps slow reads off the node's carriers.
+    public static StorageEngine rocksWithin(
+            Path directory, long memoryBytes, int openFilesMax, Env env) {
+        return RocksEngine.open(directory, memoryBytes, openFilesMax, env);
     }
 
     /// For simulated nodes. Each engine that it gives begins with what the one before had flushed, as after a crash.

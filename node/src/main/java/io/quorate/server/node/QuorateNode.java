@@ -185,10 +185,7 @@ public final class QuorateNode implements AutoCloseable {
                             && StorageEngines.setAsideIfCorrupt(engineDirectory);
             StorageEngine engine =
                     StorageEngines.rocksWithin(
-                            engineDirectory,
-                            storage.memoryBytes(),
-                            descriptors.engineFiles(),
-                            env.node());
+                            engineDirectory, storage.memoryBytes(), descriptors.engineFiles(), env);
             belowRaft.onStop(engine::close);
             regions =
                     new RegionStore(

@@ -119,7 +119,7 @@ class UsageTest {
         for (int second = 0; second < seconds; second++) {
             nanos += 100 * PERCENT_NANOS;
             cpuNanos += cpu * PERCENT_NANOS * PROCESSORS;
-            readNanos += reads * PERCENT_NANOS * PROCESSORS;
+            readNanos += reads * PERCENT_NANOS * ResourceUse.DISK_READS_MAX;
             applyNanos += apply * PERCENT_NANOS;
             usage = read(host);
         }

@@ -17,6 +17,11 @@ public interface EngineSnapshot extends AutoCloseable {
         return values;
     }
 
+    /// As [StorageEngine#readsSlowly]. [#getAll] then reads its keys in parallel.
+    default boolean readsSlowly() {
+        return false;
+    }
+
     /// A cursor over keys from `lower` (inclusive) to `upper` (exclusive; null: no bound). It stands
     /// nowhere until it is sought. Close it before the snapshot.
     Cursor cursor(StorageEngine.Family family, ByteSlice lower, @Nullable ByteSlice upper);

@@ -81,6 +81,14 @@ public interface StorageEngine extends Closeable {
     /// The newest value.
     @Nullable ByteSlice get(Family family, ByteSlice key);
 
+    /// Returns whether reads that miss the cache wait long, so that several are worth running in parallel.
+    default boolean readsSlowly() {
+        return false;
+    }
+
+    /// Counts the recent reads, and decides whether reads are slow. One thread calls it, a few times a second.
+    default void sampleReads() {}
+
     /// A consistent view of all families as of now. Close it.
     EngineSnapshot snapshot();
 

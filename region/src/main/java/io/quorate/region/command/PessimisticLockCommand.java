@@ -67,6 +67,9 @@ public final class PessimisticLockCommand implements WriteCommand {
 
     @Override
     public Outcome evaluate(MvccReader reader) {
+        if (request.returnValues() || request.mustNotExist() || request.newest()) {
+            reader.prefetch(request::keys);
+        }
         TxnWrites writes = new TxnWrites(reader);
         List<@Nullable ByteSlice> values = new ArrayList<>();
         Timestamp forUpdate = forUpdate(reader);

@@ -92,6 +92,7 @@ public final class PrewriteCommand implements WriteCommand {
 
     @Override
     public Outcome evaluate(MvccReader reader) {
+        reader.prefetch(this::keysThatMustNotExist);
         List<Target> targets = new ArrayList<>(request.mutations().size());
         KeyError error = null;
         boolean untouched = true;
@@ -121,6 +122,13 @@ public final class PrewriteCommand implements WriteCommand {
         return request.onePhase() && untouched
                 ? commitAtOnce(targets, writes)
                 : prewrite(targets, writes);
+    }
+
+    private List<ByteSlice> keysThatMustNotExist() {
+        return request.mutations().stream()
+                .filter(Mutation::mustNotExist)
+                .map(Mutation::key)
+                .toList();
     }
 
     private RegionReply.Answer alreadyCommitted(Timestamp commit) {

@@ -2,6 +2,7 @@ package io.quorate.region.engine;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.descriptor.DescriptorBudget;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
@@ -11,10 +12,12 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.region.disk.DiskReads;
 import io.quorate.region.layout.TieredLock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
@@ -40,6 +43,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Statistics;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteBufferManager;
@@ -73,6 +77,8 @@ public final class RocksEngine implements StorageEngine {
     private final WriteBacklog backlog;
     private final RateLimiter backgroundWrites;
     private final List<LevelShape> shapes;
+    private final Statistics statistics;
+    private final ScanStreams streams = new ScanStreams();
     private final Options forFiles;
     private final Options forUnfilteredFiles;
     private final AtomicLong ingestFiles = new AtomicLong();
@@ -102,12 +108,16 @@ public final class RocksEngine implements StorageEngine {
     private volatile @Nullable QuorateException corruption;
     private volatile boolean isStopping;
 
+    /// Replaced only while the engine is being opened.
+    private RocksReads reads = new RocksReads(this, null);
+
     private RocksEngine(
             RocksDB db,
             List<ColumnFamilyHandle> handles,
             ColumnFamilyDescriptor history,
             List<AutoCloseable> owned,
             EngineErrors errors,
+            Statistics statistics,
             WriteBacklog backlog,
             RocksTuning tuning,
             RateLimiter backgroundWrites,
@@ -115,6 +125,7 @@ public final class RocksEngine implements StorageEngine {
             throws RocksDBException {
         this.backgroundWrites = backgroundWrites;
         this.errors = errors;
+        this.statistics = statistics;
         this.backlog = backlog;
         this.forFiles = forFiles;
         forUnfilteredFiles =
@@ -189,6 +200,17 @@ public final class RocksEngine implements StorageEngine {
                 new RocksTuning(processors, openFilesMax, RocksTuning.level0FilesOf(node)));
     }
 
+    /// Opens the engine of a running node, which also keeps slow reads off the node's carriers.
+    public static RocksEngine open(Path directory, long memoryBytes, int openFilesMax, Env env) {
+        return open(directory, memoryBytes, openFilesMax, env.node()).readingBy(new DiskReads(env));
+    }
+
+    /// Chooses the threads of reads. To be called before the engine is used.
+    RocksEngine readingBy(DiskReads disk) {
+        reads = new RocksReads(this, disk);
+        return this;
+    }
+
     static RocksEngine open(Path directory, long memoryBytes, RocksTuning tuning) {
         return open(directory, memoryBytes, tuning, () -> directory.toFile().getTotalSpace());
     }
@@ -205,6 +227,8 @@ public final class RocksEngine implements StorageEngine {
             DBOptions options = own(owned, tuning.newDatabaseOptions());
             RateLimiter limiter = own(owned, tuning.newRateLimiter());
             options.setRateLimiter(limiter);
+            Statistics statistics = own(owned, ReadStatistics.create());
+            options.setStatistics(statistics);
             // A search costs 6.5 µs with it and 8.7 with an LRUCache, which locks for each block.
             Cache cache = own(owned, new HyperClockCache(memoryBytes, 0, -1, false));
             // Memtables are charged to the cache, which evicts blocks for them.
@@ -233,7 +257,16 @@ public final class RocksEngine implements StorageEngine {
                             RocksTuning.newFileOptions(
                                     options, descriptors.getFirst().getOptions()));
             return new RocksEngine(
-                    db, handles, history, owned, errors, backlog, tuning, limiter, forFiles);
+                    db,
+                    handles,
+                    history,
+                    owned,
+                    errors,
+                    statistics,
+                    backlog,
+                    tuning,
+                    limiter,
+                    forFiles);
         } catch (RocksDBException e) {
             closeAll(owned);
             throw errors.of("open", e);
@@ -250,7 +283,7 @@ public final class RocksEngine implements StorageEngine {
             // RocksDB keeps unused counters for each thread, which cost a sixth of an insertion.
             db.setPerfLevel(PerfLevel.DISABLE);
             add(() -> db.write(unlogged, bytes));
-            freeIdle();
+            freeIdleSnapshots();
         } catch (RocksDBException e) {
             throw failed("write", e);
         } finally {
@@ -441,7 +474,27 @@ public final class RocksEngine implements StorageEngine {
 
     @Override
     public @Nullable ByteSlice get(Family family, ByteSlice key) {
-        return get(newest, family, key);
+        return reads.get(null, newest, family, key);
+    }
+
+    @Override
+    public boolean readsSlowly() {
+        return reads.areSlow();
+    }
+
+    @Override
+    public void sampleReads() {
+        enter();
+        try {
+            reads.sample(readTotals());
+            streams.age();
+        } finally {
+            leave();
+        }
+    }
+
+    DiskReads.Totals readTotals() {
+        return ReadStatistics.totals(statistics);
     }
 
     @Override
@@ -477,8 +530,14 @@ public final class RocksEngine implements StorageEngine {
         return null;
     }
 
-    /// They are of no use any more, and RocksDB keeps old data for them.
+    /// Frees the snapshots and iterators that nobody uses, for which RocksDB keeps old files.
     private void freeIdle() {
+        freeIdleSnapshots();
+        streams.clear();
+    }
+
+    /// They are of no use any more, and RocksDB keeps old data for them.
+    private void freeIdleSnapshots() {
         for (RocksSnapshot old = takeIdle(); old != null; old = takeIdle()) {
             old.free();
         }
@@ -495,9 +554,13 @@ public final class RocksEngine implements StorageEngine {
         if (counted < COUNTED_BYTES_MAX || end == null) {
             return counted;
         }
+        return Math.max(counted, reads.call(() -> estimateStored(family, lower, end)));
+    }
+
+    private long estimateStored(Family family, ByteSlice lower, ByteSlice upper) {
         enter();
         try {
-            return Math.max(counted, storedBytes(ColumnFamily.of(family, lower), lower, end));
+            return storedBytes(ColumnFamily.of(family, lower), lower, upper);
         } catch (RocksDBException e) {
             throw failed("measure", e);
         } finally {
@@ -602,7 +665,7 @@ public final class RocksEngine implements StorageEngine {
 
     @Override
     public @Nullable ByteSlice persisted(Family family, ByteSlice key) {
-        return get(persistedOnly, family, key);
+        return reads.call(() -> Optional.ofNullable(get(persistedOnly, family, key))).orElse(null);
     }
 
     @Override
@@ -681,6 +744,14 @@ public final class RocksEngine implements StorageEngine {
         }
     }
 
+    RocksReads reads() {
+        return reads;
+    }
+
+    ScanStreams streams() {
+        return streams;
+    }
+
     DiskFullWait diskFull() {
         return diskFull;
     }
@@ -705,6 +776,7 @@ public final class RocksEngine implements StorageEngine {
         return families.has(family);
     }
 
+    /// Looks up a key on the calling thread, which may wait for the disk. See [RocksReads].
     @Nullable ByteSlice get(ReadOptions options, Family family, ByteSlice key) {
         enter();
         try {

@@ -3,9 +3,13 @@ package io.quorate.region.engine;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.engine.BoundedIterator.Scope;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -16,11 +20,17 @@ import org.rocksdb.Snapshot;
 ///
 /// Closed ones are kept and given out again as long as nothing is written ([RocksEngine#snapshot]): a search
 /// for one key costs less than making and freeing what it needs. So a snapshot also keeps its last cursor.
+///
+/// A cancelled caller may close the snapshot while its read still waits for the disk on another thread.
+/// The last such read then frees the snapshot, and leaves the engine.
 final class RocksSnapshot implements EngineSnapshot {
     /// So many keys at once are worth a cursor.
     private static final int NEIGHBOURS_MIN = 32;
 
     private static final int DELETED_MAX = 1_000;
+
+    /// Added to `runningReads` when the snapshot is closed before they have ended.
+    private static final int CLOSED = 1 << 30;
 
     private final RocksEngine engine;
     private final RocksDB db;
@@ -28,6 +38,10 @@ final class RocksSnapshot implements EngineSnapshot {
     private final Snapshot snapshot;
     private final ReadOptions options;
     private final AtomicReference<@Nullable RocksCursor> spare = new AtomicReference<>();
+    private final AtomicInteger runningReads = new AtomicInteger();
+
+    /// Closed cursors that a read may still be using. Null if there were none.
+    private volatile @Nullable Queue<RocksCursor> abandoned;
 
     RocksSnapshot(RocksEngine engine, RocksDB db) {
         this.engine = engine;
@@ -45,16 +59,28 @@ final class RocksSnapshot implements EngineSnapshot {
 
     @Override
     public @Nullable ByteSlice get(Family family, ByteSlice key) {
-        return engine.get(options, family, key);
+        return engine.reads().get(this, options, family, key);
+    }
+
+    @Override
+    public boolean readsSlowly() {
+        return engine.readsSlowly();
     }
 
     /// Neighbours are found by one cursor: it costs a step for each key that exists, and next to nothing
     /// for the others. Where it would have to step over many deleted keys, each is looked up by itself.
     @Override
     public List<@Nullable ByteSlice> getAll(Family family, List<ByteSlice> keys) {
+        RocksReads reads = engine.reads();
+        if (reads.mustHandOver()) {
+            return reads.getWithoutBlocking(this, options, family, keys);
+        }
         // A cursor would not consult the Bloom filters.
         if (family == Family.WRITE && keys.size() > 2) {
-            return engine.getAll(options, family, keys);
+            List<@Nullable ByteSlice> values = new ArrayList<>(0);
+            return reads.tryInline(() -> values.addAll(engine.getAll(options, family, keys)))
+                    ? values
+                    : reads.getWithoutBlocking(this, options, family, keys);
         }
         if (keys.size() < NEIGHBOURS_MIN) {
             return EngineSnapshot.super.getAll(family, keys);
@@ -65,11 +91,8 @@ final class RocksSnapshot implements EngineSnapshot {
         try (RocksCursor cursor =
                 new RocksCursor(
                         engine,
-                        engine.handle(family, first),
-                        snapshot,
-                        first,
-                        behind,
-                        DELETED_MAX,
+                        this,
+                        new Scope(engine.handle(family, first), first, behind, DELETED_MAX),
                         RocksCursor::free)) {
             boolean isWorthIt = true;
             for (ByteSlice key : keys) {
@@ -97,21 +120,15 @@ final class RocksSnapshot implements EngineSnapshot {
     @Override
     public Cursor impatientCursor(
             Family family, ByteSlice lower, @Nullable ByteSlice upper, int tombstonesMax) {
+        Scope scope = new Scope(engine.handle(family, lower), lower, upper, tombstonesMax);
         RocksCursor known = spare.getAndSet(null);
         if (known != null) {
-            if (known.isOver(engine.handle(family, lower), lower, upper, tombstonesMax)) {
+            if (known.isOver(scope)) {
                 return known;
             }
             known.free();
         }
-        return new RocksCursor(
-                engine,
-                engine.handle(family, lower),
-                snapshot,
-                lower,
-                upper,
-                tombstonesMax,
-                this::keep);
+        return new RocksCursor(engine, this, scope, this::keep);
     }
 
     private void keep(RocksCursor cursor) {
@@ -123,7 +140,45 @@ final class RocksSnapshot implements EngineSnapshot {
 
     @Override
     public void close() {
-        engine.keep(this);
+        if (runningReads.get() == 0 && abandoned == null) {
+            engine.keep(this);
+            engine.leave();
+        } else if (runningReads.addAndGet(CLOSED) == CLOSED) {
+            freeAndLeave();
+        }
+    }
+
+    Snapshot raw() {
+        return snapshot;
+    }
+
+    /// Keeps the snapshot and its cursors from being freed until [#release].
+    void retain() {
+        runningReads.incrementAndGet();
+    }
+
+    void release() {
+        if (runningReads.decrementAndGet() == CLOSED) {
+            freeAndLeave();
+        }
+    }
+
+    /// Frees a cursor together with the snapshot.
+    synchronized void freeLater(RocksCursor cursor) {
+        Queue<RocksCursor> cursors = abandoned;
+        if (cursors == null) {
+            cursors = new ConcurrentLinkedQueue<>();
+            abandoned = cursors;
+        }
+        cursors.add(cursor);
+    }
+
+    private void freeAndLeave() {
+        Queue<RocksCursor> cursors = abandoned;
+        if (cursors != null) {
+            cursors.forEach(RocksCursor::free);
+        }
+        free();
         engine.leave();
     }
 

@@ -52,6 +52,11 @@ public interface RegionCaller {
         return false;
     }
 
+    /// Whether this node's regions wait long for their disk, so that calls to them are worth their own threads.
+    default boolean readsSlowly() {
+        return false;
+    }
+
     /// The client itself, or an adapter for one that implements only the released interface.
     static RegionCaller of(RegionClient client) {
         return client instanceof RegionCaller caller

@@ -445,6 +445,16 @@ public final class VersionEngine implements StorageEngine {
     }
 
     @Override
+    public boolean readsSlowly() {
+        return stored.readsSlowly();
+    }
+
+    @Override
+    public void sampleReads() {
+        stored.sampleReads();
+    }
+
+    @Override
     public void tidy() {
         stored.tidy();
     }

@@ -122,6 +122,11 @@ public final class VersionSnapshot implements EngineSnapshot {
     }
 
     @Override
+    public boolean readsSlowly() {
+        return stored.readsSlowly();
+    }
+
+    @Override
     public Cursor cursor(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
         return impatientCursor(family, lower, upper, 0);
     }

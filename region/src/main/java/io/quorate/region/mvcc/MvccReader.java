@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads single keys of a region from one snapshot. Close it before the snapshot. Not safe for several threads.
@@ -41,6 +42,7 @@ public final class MvccReader implements AutoCloseable {
     /// From this many keys on, a command reads their locks together.
     private static final int LOCKS_TOGETHER_MIN = 32;
 
+    private static final int PREFETCHED_KEYS_MAX = 256;
     private static final int QUIET_TOMBSTONES_MAX = 4;
 
     private final VersionSnapshot snapshot;
@@ -126,6 +128,22 @@ public final class MvccReader implements AutoCloseable {
         }
         if (keys.size() <= CACHED_KEYS_MAX) {
             headCache = cache;
+        }
+    }
+
+    /// Loads the newest changes of some of a command's keys into the engine's cache, in parallel. Does
+    /// nothing while reads are quick.
+    public void prefetch(Supplier<List<ByteSlice>> keys) {
+        if (snapshot.readsSlowly()) {
+            List<ByteSlice> unknown =
+                    keys.get().stream().filter(key -> !heads.containsKey(key)).toList();
+            if (unknown.size() > 1) {
+                // Each is read again in its turn, so that no more than a batch is held at once.
+                for (int from = 0; from < unknown.size(); from += PREFETCHED_KEYS_MAX) {
+                    int to = Math.min(from + PREFETCHED_KEYS_MAX, unknown.size());
+                    records.newestChanges(unknown.subList(from, to));
+                }
+            }
         }
     }
 

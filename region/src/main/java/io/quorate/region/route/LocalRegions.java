@@ -26,6 +26,11 @@ public interface LocalRegions {
     /// Takes the notice of one of this node's commits. It may be ignored, since any notice may be lost.
     default void receive(CommitNotice notice) {}
 
+    /// See [io.quorate.region.api.StorageEngine#readsSlowly].
+    default boolean readsSlowly() {
+        return false;
+    }
+
     /// The replicas here whose regions meet `range`, in key order.
     List<RegionLocation> locate(KeyRange range);
 

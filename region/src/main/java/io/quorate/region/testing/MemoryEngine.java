@@ -7,19 +7,28 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// An engine in memory. To crash it, forget it and open another one on the same [MemoryStorage].
 /// Closing it does not flush.
 public final class MemoryEngine implements StorageEngine {
+    /// The keys that a cursor gets with one read of a [SimulatedDisk].
+    private static final int KEYS_PER_BLOCK = 16;
+
     private final MemoryStorage storage;
     private final ReentrantLock lock = new ReentrantLock();
     private final long incarnation;
+
+    /// Null if reads take no time.
+    private final @Nullable SimulatedDisk disk;
 
     /// Guarded by `lock`; the maps in it never change.
     private Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> contents =
@@ -29,6 +38,12 @@ public final class MemoryEngine implements StorageEngine {
     private volatile double backlog;
 
     public MemoryEngine(MemoryStorage storage) {
+        this(storage, null);
+    }
+
+    /// @param disk makes reads wait; null if they take no time
+    public MemoryEngine(MemoryStorage storage, @Nullable SimulatedDisk disk) {
+        this.disk = disk;
         this.storage = storage;
         incarnation = storage.open(contents);
     }
@@ -48,6 +63,9 @@ public final class MemoryEngine implements StorageEngine {
                         value == null
                                 ? before.without(write.key())
                                 : before.with(write.key(), value));
+                if (disk != null) {
+                    disk.cache(write.family(), write.key());
+                }
             }
             contents = changed;
         } finally {
@@ -58,7 +76,7 @@ public final class MemoryEngine implements StorageEngine {
     @Override
     public void deleteRange(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
         EngineBatch batch = new EngineBatch();
-        try (EngineSnapshot now = snapshot();
+        try (EngineSnapshot now = new View(current(), null);
                 EngineSnapshot.Cursor cursor = now.cursor(family, lower, upper)) {
             for (cursor.seekToFirst(); cursor.valid(); cursor.next()) {
                 batch.delete(family, cursor.key());
@@ -85,12 +103,32 @@ public final class MemoryEngine implements StorageEngine {
 
     @Override
     public @Nullable ByteSlice get(Family family, ByteSlice key) {
+        ByteSlice value = newest(family, key);
+        if (disk != null) {
+            disk.readAlone(family, key);
+        }
+        return value;
+    }
+
+    private @Nullable ByteSlice newest(Family family, ByteSlice key) {
         return Objects.requireNonNull(current().get(family)).get(key);
     }
 
     @Override
+    public boolean readsSlowly() {
+        return disk != null && disk.isSlow();
+    }
+
+    @Override
+    public void sampleReads() {
+        if (disk != null) {
+            disk.sample();
+        }
+    }
+
+    @Override
     public EngineSnapshot snapshot() {
-        return new View(current());
+        return new View(current(), disk);
     }
 
     @Override
@@ -135,7 +173,7 @@ public final class MemoryEngine implements StorageEngine {
         return write.family() == Family.LOCK
                 && write.value() != null
                 && !Objects.equals(
-                        get(Family.LOCK, write.key()), persisted(Family.LOCK, write.key()));
+                        newest(Family.LOCK, write.key()), persisted(Family.LOCK, write.key()));
     }
 
     private Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> current() {
@@ -147,22 +185,61 @@ public final class MemoryEngine implements StorageEngine {
         }
     }
 
-    private record View(Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> contents)
+    private record View(
+            Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> contents,
+            @Nullable SimulatedDisk disk)
             implements EngineSnapshot {
         @Override
         public @Nullable ByteSlice get(Family family, ByteSlice key) {
-            return Objects.requireNonNull(contents.get(family)).get(key);
+            if (disk != null) {
+                disk.read(family, List.of(key));
+            }
+            return mapOf(family).get(key);
+        }
+
+        @Override
+        public List<@Nullable ByteSlice> getAll(Family family, List<ByteSlice> keys) {
+            if (disk != null) {
+                disk.read(family, keys);
+            }
+            List<@Nullable ByteSlice> values = new ArrayList<>(keys.size());
+            keys.forEach(key -> values.add(mapOf(family).get(key)));
+            return values;
+        }
+
+        @Override
+        public boolean readsSlowly() {
+            return disk != null && disk.isSlow();
+        }
+
+        private PersistentTreeMap<ByteSlice, ByteSlice> mapOf(Family family) {
+            return Objects.requireNonNull(contents.get(family));
+        }
+
+        /// Returns what reads the block of a cursor's key, which also holds the keys after it.
+        private Consumer<ByteSlice> readerOf(Family family) {
+            if (disk == null) {
+                return _ -> {};
+            }
+            return key -> {
+                disk.read(family, List.of(key));
+                Iterator<Map.Entry<ByteSlice, ByteSlice>> after =
+                        mapOf(family).entriesFrom(key, false);
+                for (int i = 1; i < KEYS_PER_BLOCK && after.hasNext(); i++) {
+                    disk.cache(family, after.next().getKey());
+                }
+            };
         }
 
         @Override
         public Cursor cursor(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
-            return new MapCursor(Objects.requireNonNull(contents.get(family)), lower, upper, false);
+            return new MapCursor(mapOf(family), lower, upper, false, readerOf(family));
         }
 
         @Override
         public Cursor impatientCursor(
                 Family family, ByteSlice lower, @Nullable ByteSlice upper, int tombstonesMax) {
-            return new MapCursor(Objects.requireNonNull(contents.get(family)), lower, upper, true);
+            return new MapCursor(mapOf(family), lower, upper, true, readerOf(family));
         }
 
         @Override
@@ -174,6 +251,8 @@ public final class MemoryEngine implements StorageEngine {
     private static final class MapCursor implements EngineSnapshot.Cursor {
         private static final int MOVES_PER_GIVING_UP = 5;
 
+        private final Consumer<ByteSlice> reader;
+        private int steps;
         private final boolean isImpatient;
         private boolean gaveUp;
         private final PersistentTreeMap<ByteSlice, ByteSlice> map;
@@ -188,7 +267,9 @@ public final class MemoryEngine implements StorageEngine {
                 PersistentTreeMap<ByteSlice, ByteSlice> map,
                 ByteSlice lower,
                 @Nullable ByteSlice upper,
-                boolean isImpatient) {
+                boolean isImpatient,
+                Consumer<ByteSlice> reader) {
+            this.reader = reader;
             this.isImpatient = isImpatient;
             this.map = map;
             this.lower = lower;
@@ -208,6 +289,7 @@ public final class MemoryEngine implements StorageEngine {
         @Override
         public void seek(ByteSlice key) {
             advance(map.entriesFrom(key.compareTo(lower) < 0 ? lower : key, true));
+            readBlock();
         }
 
         @Override
@@ -216,6 +298,7 @@ public final class MemoryEngine implements StorageEngine {
                 seekToLast();
             } else {
                 stand(map.entryBefore(key, true));
+                readBlock();
             }
         }
 
@@ -227,16 +310,31 @@ public final class MemoryEngine implements StorageEngine {
         @Override
         public void seekToLast() {
             stand(map.entryBefore(upper, false));
+            readBlock();
         }
 
         @Override
         public void next() {
             advance(walk == null ? map.entriesFrom(key(), false) : walk);
+            countStep();
         }
 
         @Override
         public void previous() {
             stand(map.entryBefore(key(), false));
+            countStep();
+        }
+
+        private void countStep() {
+            if (++steps % KEYS_PER_BLOCK == 0) {
+                readBlock();
+            }
+        }
+
+        private void readBlock() {
+            if (at != null) {
+                reader.accept(at.getKey());
+            }
         }
 
         @Override

@@ -1,4 +1,4 @@
-/// For tests and simulations: an engine in memory that crashes like the real one.
+/// For tests and simulations: an engine in memory that crashes and waits like the real one.
 @NullMarked
 package io.quorate.region.testing;
 

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /// Runs requests to several regions in parallel.
 public final class Fanout {
     /// How many run at the same time at most.
-    static final int WIDTH = 16;
+    public static final int WIDTH = 16;
 
     private Fanout() {}
 

@@ -89,6 +89,11 @@ public final class RegionCalls {
         return caller.isLedHere(key);
     }
 
+    /// See [RegionCaller#readsSlowly].
+    public boolean readsSlowly() {
+        return caller.readsSlowly();
+    }
+
     /// The first key whose region a node leads, according to the route cache; null if there is none.
     public @Nullable ByteSlice firstLedBy(NodeId node, List<ByteSlice> keys) {
         if (!(client instanceof KnownRoutes routes)) {

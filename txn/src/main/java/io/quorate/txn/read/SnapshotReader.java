@@ -247,6 +247,7 @@ public final class SnapshotReader {
         boolean isInline =
                 parts.size() <= 1
                         || (keys <= INLINE_KEYS_MAX
+                                && !calls.readsSlowly()
                                 && parts.stream().map(firstKey).allMatch(calls::isLedHere));
         if (!isInline) {
             return Fanout.all(
@@ -347,8 +348,13 @@ public final class SnapshotReader {
         some.removeIf(KeyRange::isEmpty);
         for (List<KeyRange> batch :
                 calls.batches(some, KeyRange::start, range -> range.start().length())) {
-            for (int from = 0; from < batch.size(); from += rangesPerRequest) {
-                int to = Math.min(from + rangesPerRequest, batch.size());
+            // A request scans its ranges in turn, so each would wait for the disk alone.
+            int size =
+                    calls.readsSlowly() && calls.isLedHere(batch.getFirst().start())
+                            ? Math.min(rangesPerRequest, Math.ceilDiv(some.size(), Fanout.WIDTH))
+                            : rangesPerRequest;
+            for (int from = 0; from < batch.size(); from += size) {
+                int to = Math.min(from + size, batch.size());
                 parts.add(batch.subList(from, to));
             }
         }

@@ -9,6 +9,9 @@ package io.quorate.common.env.usage;
 /// @param diskReadNanos the summed durations of all reads from the node's disk; 0 if the system does not tell
 public record ResourceUse(
         long processorSet, int processors, long cpuNanos, double hostCpu, long diskReadNanos) {
+    /// The most reads that a node has waiting for its disk at once.
+    public static final int DISK_READS_MAX = 128;
+
     /// Of an environment that measures nothing: idle, and on the same processors as every other such node.
     public static final ResourceUse UNKNOWN = new ResourceUse(0, 1, 0, 0, 0);
 }

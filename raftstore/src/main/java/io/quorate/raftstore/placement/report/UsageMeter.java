@@ -97,7 +97,7 @@ public final class UsageMeter {
                         == STEADY_ROUNDS);
     }
 
-    /// A read blocks its thread, so the disk is the limit once there are as many reads in flight as processors.
+    /// The disk is the limit once as many reads are in flight as the node allows.
     private static Sample between(Reading before, Reading now) {
         double nanos = (double) (now.atNanos() - before.atNanos());
         ResourceUse machine = now.machine();
@@ -106,7 +106,9 @@ public final class UsageMeter {
                 percent(machine.cpuNanos() - before.machine().cpuNanos(), capacityNanos),
                 100 * machine.hostCpu(),
                 percent(busiestNanos(LEADER_LOOPS, before, now), nanos),
-                percent(machine.diskReadNanos() - before.machine().diskReadNanos(), capacityNanos),
+                percent(
+                        machine.diskReadNanos() - before.machine().diskReadNanos(),
+                        nanos * ResourceUse.DISK_READS_MAX),
                 percent(
                         Math.max(
                                 now.applyNanos() - before.applyNanos(),
