@@ -31,6 +31,7 @@ import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
+import io.quorate.region.testing.SimulatedDisk;
 import io.quorate.server.node.JoinService;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
@@ -95,6 +96,7 @@ public final class Cluster {
     private int tickMillis = 50;
     private int segmentBytes = 64 << 10;
     private UnaryOperator<Env> envs = UnaryOperator.identity();
+    private Function<Env, @Nullable SimulatedDisk> disks = _ -> null;
 
     /// The map that each node begins with; a spare machine has none until it is admitted.
     private final Map<NodeId, ClusterMap> firstMaps = new TreeMap<>();
@@ -190,6 +192,11 @@ public final class Cluster {
     /// Wraps the environment of each life of each node. To be called before the world runs.
     public void wrapEnvs(UnaryOperator<Env> wrapper) {
         envs = wrapper;
+    }
+
+    /// Gives the engine of each life of each node a disk, whose reads wait. To be called before the world runs.
+    public void readFrom(Function<Env, SimulatedDisk> diskOfNode) {
+        disks = diskOfNode::apply;
     }
 
     /// Starts nodes without planted faults.
@@ -508,7 +515,7 @@ public final class Cluster {
                 guard == null
                         ? new TsoNode(env, raft, firstVoters, directory)
                         : new TsoNode(env, raft, firstVoters, directory, guard);
-        engines.put(id, layout.engines().apply(env, new MemoryEngine(storage)));
+        engines.put(id, layout.engines().apply(env, new MemoryEngine(storage, disks.apply(env))));
         RegionStore regions =
                 new RegionStore(
                         env,

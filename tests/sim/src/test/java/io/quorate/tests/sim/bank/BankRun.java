@@ -15,6 +15,7 @@ import io.quorate.tests.sim.LeaderMover;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.ReferencePrefixes;
 import io.quorate.tests.sim.ReferenceSeeds;
+import io.quorate.tests.sim.SlowReads;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
@@ -139,6 +140,9 @@ final class BankRun implements AutoCloseable {
                                 this::startNode);
         if (hasBusyMerges) {
             BusyMerges.allowIn(cluster);
+        }
+        if (isPlain) {
+            SlowReads.bySeed(world, cluster);
         }
     }
 

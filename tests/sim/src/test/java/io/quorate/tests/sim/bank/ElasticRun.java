@@ -18,6 +18,7 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.LeaderMover;
+import io.quorate.tests.sim.SlowReads;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
@@ -95,6 +96,7 @@ final class ElasticRun implements AutoCloseable {
         Cluster.Layout layout =
                 new Cluster.Layout(placement, random.chance(0.5) ? 3 : 1, reshaping);
         cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::started);
+        SlowReads.bySeed(world, cluster);
         cluster.mergeBy(_ -> (_, _, _) -> open);
         if (random.chance(0.5)) {
             cluster.sendSnapshotsBy(EAGER_SNAPSHOTS);

@@ -30,6 +30,7 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.LostNotices;
+import io.quorate.tests.sim.SlowReads;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.StoredLocks;
@@ -91,6 +92,7 @@ final class RecoveryRun implements AutoCloseable {
         random = world.random("recovery");
         engines = new Engines(new GarbageConfig(random.between(3_000, 8_000), 500_000_000L));
         cluster = Cluster.withoutCollector(world, Cluster.drawSplits(world), this::startEngine);
+        SlowReads.bySeed(world, cluster);
         assertThat(world.runUntil(cluster::isOpen, MINUTE)).as("the nodes open").isTrue();
         Cluster.Node first = cluster.node(Cluster.NODES.getFirst());
         world.run(first.env(), () -> client(first, "opening").open(false));

@@ -13,6 +13,7 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.ReferenceSeeds;
+import io.quorate.tests.sim.SlowReads;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
@@ -80,6 +81,7 @@ final class SqlRun implements AutoCloseable {
                                 Cluster.Switches.NONE,
                                 Cluster.drawSplits(world),
                                 this::startEngine);
+        SlowReads.bySeed(world, cluster);
     }
 
     /// Runs and judges: throws an AssertionError if a promise was broken.

@@ -21,6 +21,7 @@ import io.quorate.tests.sim.LeaderMover;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.ReferencePrefixes;
 import io.quorate.tests.sim.ReferenceSeeds;
+import io.quorate.tests.sim.SlowReads;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
@@ -112,6 +113,7 @@ final class IsolationRun {
         if (hasBusyMerges) {
             BusyMerges.allowIn(cluster);
         }
+        SlowReads.bySeed(world, cluster);
     }
 
     private Outcome run() {

@@ -23,6 +23,7 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.LeaderMover;
+import io.quorate.tests.sim.SlowReads;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.bank.BankOpening;
 import io.quorate.txn.api.GarbageConfig;
@@ -71,6 +72,7 @@ final class GenerationRun implements AutoCloseable {
                         new Cluster.Layout(PlacementConfig.STANDARD, 1, splits, this::observed),
                         engines::start);
         cluster.collectNoGarbage();
+        SlowReads.bySeed(world, cluster);
         cluster.sendSnapshotsBy(new SnapshotConfig(64 << 20, 2_000, 64 << 10, 64 << 20, 4, 60_000));
         cluster.mergeBy(_ -> (_, _, _) -> true);
         cluster.startAs(new VersionRange(5, 5));
