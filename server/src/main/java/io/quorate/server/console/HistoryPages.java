@@ -117,10 +117,11 @@ final class HistoryPages {
     Map<String, Object> charts(List<Event> events) {
         List<Map<String, @Nullable Object>> metrics = sql.query(METRICS, since, until, step);
         CpuWaits waits = cpuWaits();
+        StorageCharts storage = storageCharts();
         for (Map<String, @Nullable Object> row : metrics) {
-            row.put(
-                    "cpu_wait_ms",
-                    waits.millisPerSecond((int) number(row, "node"), number(row, "time")));
+            int node = (int) number(row, "node");
+            row.put("cpu_wait_ms", waits.millisPerSecond(node, number(row, "time")));
+            storage.addTo(row, node, number(row, "time"));
         }
         return page(
                 Map.of(
@@ -147,6 +148,14 @@ final class HistoryPages {
                         "tables", sql.query(TABLES, since, until),
                         "keys", sql.query(KEYS, since, until),
                         "ranges", sql.query(KEY_RANGES, since, until, step)));
+    }
+
+    private StorageCharts storageCharts() {
+        return new StorageCharts(
+                engine.storageHistory(
+                        1_000 * Math.max(0, period.since()),
+                        1_000 * period.until(),
+                        1_000 * period.step()));
     }
 
     private CpuWaits cpuWaits() {

@@ -23,6 +23,10 @@ const CHARTS = [
   {key: 'connections', title: 'Connections', format: decimal},
   {key: 'memory_bytes', title: 'Memory', note: 'of queries and transactions', format: bytes},
   {key: 'disk_free_bytes', title: 'Free disk', format: bytes},
+  {key: 'disk_reads', title: 'Disk reads', note: 'of data files, per second', format: decimal},
+  {key: 'disk_read_ms', title: 'Disk read time', note: 'mean', format: millis},
+  {key: 'cache_hits', title: 'Block cache hits', note: 'per second', format: decimal},
+  {key: 'compacted_bytes', title: 'Compactions', note: 'bytes written per second', format: bytes},
 ];
 const expanded = expander();
 const keyOf = row => JSON.stringify([row.user_name, row.database, row.queryid]);

@@ -59,6 +59,7 @@ final class LostMajorityConsoleTest {
                     .contains("the history of node 2 is missing", "keys are hidden");
             assertThat(history.findValues("cpu_wait_ms").stream().anyMatch(JsonNode::isNumber))
                     .isEqualTo(Files.exists(Path.of("/proc/self/schedstat")));
+            assertThat(history.findValues("disk_reads")).isNotEmpty().allMatch(JsonNode::isNumber);
         }
     }
 

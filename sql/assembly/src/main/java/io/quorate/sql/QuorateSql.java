@@ -411,6 +411,14 @@ public final class QuorateSql
         return HistoryFunctions.cpuSteps(env, meta.nodes(), sinceMillis, untilMillis, stepMillis);
     }
 
+    /// Returns the work of the storage engines of the nodes that answer, in each step of a period.
+    /// For Quorate's own modules, as [#loginLog].
+    public List<NodeHistory.StorageStep> storageHistory(
+            long sinceMillis, long untilMillis, long stepMillis) {
+        return HistoryFunctions.storageSteps(
+                env, meta.nodes(), sinceMillis, untilMillis, stepMillis);
+    }
+
     /// For Quorate's own modules. Its type is internal, so any release may change it.
     public Jobs jobs() {
         return utilities.tools().jobs();

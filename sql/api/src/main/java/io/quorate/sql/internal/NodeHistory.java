@@ -16,6 +16,21 @@ public interface NodeHistory {
     record CpuStep(
             long startMillis, int node, long coveredMillis, long runMicros, long waitMicros) {}
 
+    /// The work of a node's storage engine in one step.
+    ///
+    /// @param startMillis since 1970
+    /// @param coveredMillis for how much of the step the node ran
+    /// @param reads of data files
+    /// @param cacheHits the blocks that were found in the block cache
+    record StorageStep(
+            long startMillis,
+            int node,
+            long coveredMillis,
+            long reads,
+            long readMicros,
+            long cacheHits,
+            long compactedBytes) {}
+
     /// When the newest second ended, in seconds since 1970, counted from the wall clock at the start.
     long newestSecond();
 

@@ -11,6 +11,7 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.internal.NodeHistory.CpuStep;
+import io.quorate.sql.internal.NodeHistory.StorageStep;
 import io.quorate.sql.type.HistoryColumns;
 import io.quorate.sql.type.RowTypes.Field;
 import io.quorate.sql.type.TypedDatum;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The `quorate_…_history` functions, which gather a period from all nodes.
@@ -92,10 +94,26 @@ public record HistoryFunctions(
     /// answer. Every role may see that.
     public static List<CpuStep> cpuSteps(
             Env env, List<NodeId> nodes, long sinceMillis, long untilMillis, long stepMillis) {
+        return metricSteps(env, nodes, sinceMillis, untilMillis, stepMillis)
+                .flatMap(MetricSeries::cpuSteps)
+                .toList();
+    }
+
+    /// Returns the work of the storage engines in each step of a period, for the nodes that answer.
+    /// Every role may see that.
+    public static List<StorageStep> storageSteps(
+            Env env, List<NodeId> nodes, long sinceMillis, long untilMillis, long stepMillis) {
+        return metricSteps(env, nodes, sinceMillis, untilMillis, stepMillis)
+                .flatMap(MetricSeries::storageSteps)
+                .toList();
+    }
+
+    private static Stream<Step> metricSteps(
+            Env env, List<NodeId> nodes, long sinceMillis, long untilMillis, long stepMillis) {
         HistoryQuery query =
                 new HistoryQuery(
                         Series.METRICS, sinceMillis, untilMillis, stepMillis, Entry.ANY_ROLE);
-        return gather(env, nodes, query, _ -> {}).stream().flatMap(MetricSeries::cpuSteps).toList();
+        return gather(env, nodes, query, _ -> {}).stream();
     }
 
     /// Erases the history of a table on all nodes, and throws unless each confirms that.

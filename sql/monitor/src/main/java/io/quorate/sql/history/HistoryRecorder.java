@@ -223,6 +223,7 @@ public final class HistoryRecorder implements NodeHistory {
     private void collect() {
         collectMetrics();
         tallyOf(Series.METRICS).add(metrics.takeThreadTimes());
+        tallyOf(Series.METRICS).add(metrics.takeStorage());
         Catalog catalog = catalogs.get();
         if (catalog != null) {
             monitor.reportChanges();

@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.usage.ThreadTimes;
 import io.quorate.common.metrics.Latency;
 import io.quorate.sql.internal.NodeHistory.CpuStep;
+import io.quorate.sql.internal.NodeHistory.StorageStep;
 import io.quorate.sql.monitor.StatementMonitor;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the main metrics of a node into one entry. Its sums are the milliseconds covered, the number of readings, the buckets of
-/// [#HISTOGRAMS], [#COUNTERS], [#GAUGES], and the microseconds that its threads ran and waited. These positions are stored, so a new metric must follow all others. For one thread at a time.
+/// [#HISTOGRAMS], [#COUNTERS], [#GAUGES], the microseconds that its threads ran and waited, and [#STORAGE_COUNTERS].
+/// These positions are stored, so a new metric must follow all others. For one thread at a time.
 final class MetricSeries {
     static final String LOCK_WAITS = "quorate_sql_lock_waits_total";
     static final String LOCK_WAIT_MICROS = "quorate_sql_lock_wait_micros_total";
@@ -50,6 +52,14 @@ final class MetricSeries {
                     new Gauge("quorate_raftstore_pause_millis", 1, 1),
                     new Gauge("quorate_raftstore_majority_round_trip_micros", 1, 1000));
 
+    /// In the order of [StorageStep].
+    private static final List<String> STORAGE_COUNTERS =
+            List.of(
+                    "quorate_region_disk_reads_total",
+                    "quorate_region_disk_read_micros_total",
+                    "quorate_region_block_cache_hits_total",
+                    "quorate_region_compacted_bytes_total");
+
     private static final Codec<NodeId> NODE = Codecs.of(NodeId.class);
 
     private static final int MILLIS = 0;
@@ -59,6 +69,7 @@ final class MetricSeries {
     private static final int FIRST_GAUGE = FIRST_COUNTER + COUNTERS.size();
     private static final int RUN_MICROS = FIRST_GAUGE + GAUGES.size();
     private static final int WAIT_MICROS = RUN_MICROS + 1;
+    private static final int FIRST_STORAGE = WAIT_MICROS + 1;
 
     /// Weeks of such readings add up without overflow.
     private static final long READING_MAX = 1L << 40;
@@ -68,6 +79,7 @@ final class MetricSeries {
     private long readings;
     private List<Long> taken;
     private ThreadTimes takenTimes;
+    private List<Long> takenStorage;
 
     /// The units are multiples of the metric's own.
     private record Gauge(String name, long storedUnit, long shownUnit) {}
@@ -77,6 +89,7 @@ final class MetricSeries {
         nothing = Entry.of(Codecs.encode(NODE, env.node()), 0);
         taken = totals();
         takenTimes = env.tasks().threadTimes();
+        takenStorage = storageTotals();
     }
 
     /// An entry that covers no time.
@@ -114,6 +127,39 @@ final class MetricSeries {
         sums.add((times.waitNanos() - takenTimes.waitNanos()) / 1000);
         takenTimes = times;
         return nothing.withSums(sums);
+    }
+
+    /// Returns the growth of the storage engine's counters since the last call.
+    Entry takeStorage() {
+        List<Long> totals = storageTotals();
+        if (totals.equals(takenStorage)) {
+            return nothing;
+        }
+        List<Long> sums = new ArrayList<>(Collections.nCopies(FIRST_STORAGE, 0L));
+        for (int i = 0; i < totals.size(); i++) {
+            sums.add(totals.get(i) - takenStorage.get(i));
+        }
+        takenStorage = totals;
+        return nothing.withSums(sums);
+    }
+
+    private List<Long> storageTotals() {
+        return STORAGE_COUNTERS.stream().map(env.metrics()::value).toList();
+    }
+
+    /// Returns the work of each node's storage engine in a step.
+    static Stream<StorageStep> storageSteps(Step step) {
+        return step.entries().stream()
+                .filter(entry -> entry.sum(MILLIS) > 0)
+                .map(entry ->
+                        new StorageStep(
+                                step.startMillis(),
+                                Codecs.decode(NODE, entry.key()).value(),
+                                entry.sum(MILLIS),
+                                entry.sum(FIRST_STORAGE),
+                                entry.sum(FIRST_STORAGE + 1),
+                                entry.sum(FIRST_STORAGE + 2),
+                                entry.sum(FIRST_STORAGE + 3)));
     }
 
     /// Returns the threads' times in a step, for the nodes that have measured them.

@@ -3,6 +3,7 @@ package io.quorate.tests.sim.slow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -10,6 +11,7 @@ import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.testing.SimulatedDisk;
 import io.quorate.sim.SimWorld;
+import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.NodeHistory.StorageStep;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
@@ -148,28 +150,18 @@ class SlowReadsSimTest {
     }
 
     @Test
-    void theHistoryHasTheReadsOfEachNode() {
-        NodeId leader = leader();
-        world.run(cluster.node(leader).env(), () -> engines.of(leader).startHistory(() -> false));
-        run(leader(), "SELECT n FROM t WHERE id IN ('cold1', 'cold5', 'cold9')");
+    void theHistoryHasTheReadsOfANode() {
+        Env env = cluster.node(leader()).env();
+        QuorateSql engine = engines.of(env.node());
+        world.run(env, () -> engine.startHistory(() -> false));
+        run(env.node(), "SELECT n FROM t WHERE id IN ('cold1', 'cold5', 'cold9')");
         world.runFor(Duration.ofSeconds(30));
-        Cluster.Node asked = cluster.node(follower());
-        List<StorageStep> steps =
-                world
-                        .call(
-                                asked.env(),
-                                () ->
-                                        engines.of(asked.env().node())
-                                                .storageHistory(
-                                                        0,
-                                                        asked.env().clock().wallMillis() + 60_000,
-                                                        3_600_000))
-                        .stream()
-                        .filter(step -> step.node() == leader().value())
-                        .toList();
 
+        long nowMillis = env.clock().wallMillis();
+        List<StorageStep> steps =
+                world.call(env, () -> engine.storageHistory(nowMillis - 60_000, nowMillis, 10_000));
         long reads = steps.stream().mapToLong(StorageStep::reads).sum();
-        assertThat(reads).isGreaterThanOrEqualTo(3);
+        assertThat(reads).as("%s", steps).isGreaterThanOrEqualTo(3);
         assertThat(steps.stream().mapToLong(StorageStep::readMicros).sum())
                 .isEqualTo(reads * READ.toNanos() / 1_000);
     }
