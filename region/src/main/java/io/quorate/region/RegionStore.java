@@ -51,7 +51,6 @@ import io.quorate.region.internal.OverdueNotices;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.region.internal.SizeEstimates;
-import io.quorate.region.internal.StoreConversion;
 import io.quorate.region.internal.maintenance.MaintenanceRequest;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.maintenance.BackgroundChecks;
@@ -151,6 +150,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         this.env = env;
         this.groups = groups;
         engine = new VersionEngine(stored);
+        env.metrics().counter("quorate_region_converted_bytes_total").add(engine.convertedBytes());
+        env.metrics().gauge("quorate_region_unconverted_stores_count", () -> 0);
         this.options = options;
         birth = new StoreBirth(engine);
         strays = new StrayDecisions(env);
@@ -159,7 +160,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         monitor = new EngineMonitor(env, engine, groups.diskReserve(), flushLoop::flushSoon);
         admission = new WriteAdmission(env, groups, monitor::backlog);
         sweepLoop = new SweepLoop(env, env.resourceUse().processors(), replicas::get);
-        reclaimLoop = new ReclaimLoop(env, engine, () -> !groups.diskReserve().isLow());
+        reclaimLoop = new ReclaimLoop(env, engine);
         context =
                 new ReplicaContext(
                         env,
@@ -258,11 +259,6 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 SizeEstimates.SERVICE,
                 (_, range) -> closed ? -1 : RegionSize.withLocks(engine, range));
         network.serve(MaintenanceRequest.SERVICE, (_, request) -> maintenance.handle(request));
-    }
-
-    /// For Quorate's own modules. Its type is internal, so any release may change it.
-    public StoreConversion conversion() {
-        return reclaimLoop.conversion();
     }
 
     /// Starts the store's cluster-wide work, such as splits and reports to the directory, and returns its router.

@@ -5,11 +5,11 @@ import io.quorate.common.env.Env;
 /// The steps that bring the data of any earlier release into the present form, in their order.
 ///
 /// No step stores a mark of completion: each finds its remaining work in the data itself. It therefore resumes after a
-/// crash, and also converts what a restore or FLASHBACK brings back. Old forms stay readable, so only the first step delays
-/// the start of a node.
+/// crash, and also converts what a restore or FLASHBACK brings back. The first three steps delay the start
+/// of a node. The old forms of the others stay readable.
 ///
 /// Each step is run by the layer that owns its data: for the cluster, for each store or for each table. The later steps do not wait
-/// for each other, so a busy table or a full store holds up nothing else.
+/// for each other, so a busy table holds up nothing else.
 ///
 /// Add a new step at the end. See `docs/internals/storage-format.md`.
 public enum Migration {
@@ -17,7 +17,7 @@ public enum Migration {
     CLUSTER_VERSION(0, "cluster version"),
     /// Binds the definitions that 0.1.0 stored as text, before a node's first session (`CatalogUpgrade`).
     DEFINITIONS(0, "definitions"),
-    /// Moves the newest version of each row into its own section, on each store (`LayoutConverter`).
+    /// Moves the newest version of each row into its own section, when a store is opened (`LayoutConversion`).
     ROW_LAYOUT(4, "storage layout"),
     /// Gives the partitions of 0.1.0 and 0.2.0 their own storage (`PartitionUpgrade`).
     PARTITIONS(4, "partitions"),

@@ -44,7 +44,6 @@ import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.internal.NodeHistory;
 import io.quorate.sql.internal.SystemKeys;
-import io.quorate.sql.internal.job.LayoutConversionJob;
 import io.quorate.tso.NodeRegistry;
 import io.quorate.tso.TsoNode;
 import io.quorate.tso.internal.ClusterClock;
@@ -271,7 +270,7 @@ public final class QuorateNode implements AutoCloseable {
     private void startSql() {
         sql.start();
         sql.startSubscriptions(new JdbcConnector(env));
-        sql.jobs().schedule(new LayoutConversionJob(env, sql.jobs(), regions.conversion()));
+
         regions.keepTogether(sql.keyGroups());
         regions.startMerging(sql.mergePolicy());
         GarbageCollection collection =

@@ -55,8 +55,7 @@ public final class IngestCommand implements WriteCommand {
         KeyRange keys = new KeyRange(rows.getFirst().key(), rows.getLast().key().successor());
         boolean isFree = !reader.hasRecordsIn(keys);
         try (LoadedVersions versions =
-                new LoadedVersions(
-                        start, commit, keys, isFree ? format : null, reader.usesSections())) {
+                new LoadedVersions(start, commit, keys, isFree ? format : null)) {
             for (RegionReply.KeyValue row : rows) {
                 Cancellation.step();
                 if (isFree || reader.recordOf(row.key(), start) == null) {

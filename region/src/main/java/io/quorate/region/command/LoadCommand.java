@@ -91,11 +91,7 @@ public final class LoadCommand implements WriteCommand {
         // A file would overwrite a newest version instead of moving it to the history.
         try (LoadedVersions versions =
                 new LoadedVersions(
-                        request.start(),
-                        commit,
-                        request.page().range(),
-                        isFree ? format : null,
-                        reader.usesSections())) {
+                        request.start(), commit, request.page().range(), isFree ? format : null)) {
             LoadPage.Cursor rows = request.page().cursor();
             while (rows.next()) {
                 Cancellation.step();

@@ -34,17 +34,12 @@ final class LoadedVersions implements AutoCloseable {
     private ByteSlice lastRecord = ByteSlice.EMPTY;
 
     /// @param format null for a batch. Files need a range without records
-    LoadedVersions(
-            Timestamp start,
-            Timestamp commit,
-            KeyRange keys,
-            @Nullable SstFormat format,
-            boolean usesSections) {
+    LoadedVersions(Timestamp start, Timestamp commit, KeyRange keys, @Nullable SstFormat format) {
         this.start = start;
         this.commit = commit;
         this.keys = keys;
         this.format = format;
-        isForSection = format != null && usesSections;
+        isForSection = format != null;
     }
 
     void add(ByteSlice key, ByteSlice value) {

@@ -29,13 +29,11 @@ import java.util.Map;
 /// replaces it. That flush is slow, so ranges with recent locks take a batch.
 public final class TransactionFiles {
     private final Map<Family, List<EngineBatch.Write>> byFamily = new EnumMap<>(Family.class);
-    private final boolean usesSections;
+
     private Timestamp commit = Timestamp.ZERO;
     private long versionBytes;
 
-    private TransactionFiles(boolean usesSections) {
-        this.usesSections = usesSections;
-    }
+    private TransactionFiles() {}
 
     /// The outcome with files, or as it is.
     ///
@@ -48,7 +46,7 @@ public final class TransactionFiles {
         if (keys.size() < format.transactionKeysMin()) {
             return outcome;
         }
-        TransactionFiles files = new TransactionFiles(reader.usesSections());
+        TransactionFiles files = new TransactionFiles();
         if (!isFree(outcome, keys, reader)
                 || !outcome.writes().writes().stream().allMatch(files::add)) {
             return outcome;
@@ -75,7 +73,6 @@ public final class TransactionFiles {
         KeyRange range = new KeyRange(Collections.min(keys), Collections.max(keys).successor());
         return !reader.hasRecordsIn(range)
                 || (outcome.reply() instanceof RegionReply.Prewritten
-                        && reader.usesSections()
                         && !reader.hasRecentLocksIn(range));
     }
 
@@ -98,7 +95,7 @@ public final class TransactionFiles {
         if (write.family() == Family.WRITE) {
             commit = Timestamp.max(commit, VersionKey.timestamp(write.key()));
             // Only a batch moves a value into its record.
-            return WriteRecord.isPut(value) && !(usesSections && WriteRecord.refersToValue(value));
+            return WriteRecord.isPut(value) && !WriteRecord.refersToValue(value);
         }
         return true;
     }
@@ -111,7 +108,7 @@ public final class TransactionFiles {
                 file(format, Family.DEFAULT),
                 file(format, Family.WRITE),
                 file(format, Family.LOCK),
-                usesSections && records != null
+                records != null
                         ? new KeyRange(
                                 VersionKey.userKey(records.getFirst().key()),
                                 VersionKey.userKey(records.getLast().key()).successor())
@@ -129,7 +126,7 @@ public final class TransactionFiles {
                 ByteSlice value = write.value();
                 if (value == null) {
                     file.delete(write.key());
-                } else if (usesSections && family == Family.WRITE) {
+                } else if (family == Family.WRITE) {
                     file.put(
                             NewestSection.key(VersionKey.userKey(write.key())),
                             NewestSection.entry(VersionKey.timestamp(write.key()), value));

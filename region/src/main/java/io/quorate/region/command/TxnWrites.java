@@ -104,9 +104,7 @@ final class TxnWrites {
                     : null;
         }
         if (mutation.value().length()
-                <= (allowsLonger && reader.usesSections()
-                        ? ShortValue.BULK_BYTES_MAX
-                        : ShortValue.BYTES_MAX)) {
+                <= (allowsLonger ? ShortValue.BULK_BYTES_MAX : ShortValue.BYTES_MAX)) {
             return mutation.value();
         }
         batch.put(Family.DEFAULT, VersionKey.encode(mutation.key(), start), mutation.value());

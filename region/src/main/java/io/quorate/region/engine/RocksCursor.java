@@ -296,10 +296,12 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     }
 
     private Stream newStream(boolean isForward) {
-        // RocksDB keeps unused counters for each thread, which cost a tenth of a step.
-        engine.db().setPerfLevel(PerfLevel.DISABLE);
         int readaheadBytes = isForward ? readaheadBytes() : 0;
         boolean fillsCache = Priority.current() != Priority.BULK;
+        if (!fillsCache) {
+            // RocksDB keeps unused counters for each thread, which cost a tenth of a step.
+            engine.db().setPerfLevel(PerfLevel.DISABLE);
+        }
         return engine.streams()
                 .open(
                         open(

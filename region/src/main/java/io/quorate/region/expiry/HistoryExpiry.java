@@ -103,8 +103,7 @@ public final class HistoryExpiry {
     /// Does the next piece of work, and returns how long to wait afterwards.
     private long step() {
         if (!engine.usesGenerations() && !isPrepared) {
-            if (!ClusterFeature.HISTORY_GENERATIONS.isActive(env)
-                    || engine.unconvertedFrom() != null) {
+            if (!ClusterFeature.HISTORY_GENERATIONS.isActive(env)) {
                 return RETRY_NANOS;
             }
             // Before the page begins, or snapshots would wait as long as this does.

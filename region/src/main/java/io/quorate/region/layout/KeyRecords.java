@@ -9,7 +9,6 @@ import io.quorate.region.format.Version;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -42,26 +41,15 @@ public final class KeyRecords implements AutoCloseable {
 
     /// The newest PUT or DELETE of each key; null where there is none.
     public List<@Nullable ByteSlice> newestChanges(List<ByteSlice> keys) {
-        List<@Nullable ByteSlice> entries = new ArrayList<>(snapshot.sectionEntries(keys));
-        for (int i = 0; i < keys.size(); i++) {
-            if (!snapshot.isConverted(keys.get(i))) {
-                entries.set(i, newer(keys.get(i), newestInHistory(keys.get(i)), entries.get(i)));
-            }
-        }
-        return entries;
+        return snapshot.sectionEntries(keys);
     }
 
     /// The newest PUT or DELETE up to a timestamp.
     public @Nullable ByteSlice changeAt(ByteSlice key, Timestamp at) {
         ByteSlice entry = inSection(key, at);
-        if (snapshot.isConverted(key) && (entry != null || lastEntry == null)) {
-            return entry;
-        }
-        Timestamp newestCommit = lastEntry == null ? at : NewestSection.commit(lastEntry);
-        return newer(
-                key,
-                history().changeAt(VersionKey.prefix(key), Timestamp.ZERO, at, newestCommit),
-                entry);
+        return entry != null || lastEntry == null
+                ? entry
+                : olderChangeAt(key, Timestamp.ZERO, at, lastEntry);
     }
 
     /// As [#changeAt], for a key whose newest change in the snapshot is after the timestamp.
@@ -71,14 +59,8 @@ public final class KeyRecords implements AutoCloseable {
     /// @param newestChange the entry of that change
     public @Nullable ByteSlice olderChangeAt(
             ByteSlice key, Timestamp since, Timestamp at, ByteSlice newestChange) {
-        return snapshot.isConverted(key)
-                ? history()
-                        .changeAt(
-                                VersionKey.prefix(key),
-                                since,
-                                at,
-                                NewestSection.commit(newestChange))
-                : changeAt(key, at);
+        return history()
+                .changeAt(VersionKey.prefix(key), since, at, NewestSection.commit(newestChange));
     }
 
     /// The records of all kinds from the newest down to `oldest`, until one matches. Returns that one.
@@ -89,8 +71,7 @@ public final class KeyRecords implements AutoCloseable {
             @Nullable ByteSlice newestChange,
             Timestamp oldest,
             Predicate<Version> matches) {
-        ByteSlice entry = snapshot.isConverted(key) ? newestChange : inSection(key, Timestamp.MAX);
-        Version apart = entry == null ? null : NewestSection.version(entry);
+        Version apart = newestChange == null ? null : NewestSection.version(newestChange);
         ByteSlice prefix = VersionKey.prefix(key);
         Cursor cursor = history().recordsSince(prefix, oldest);
         for (cursor.seek(prefix); isOn(cursor, prefix); cursor.next()) {
@@ -156,11 +137,6 @@ public final class KeyRecords implements AutoCloseable {
         return cursor.valid() && VersionKey.isOf(cursor.key(), prefix);
     }
 
-    @Nullable ByteSlice newestInHistory(ByteSlice key) {
-        return history()
-                .changeAt(VersionKey.prefix(key), Timestamp.ZERO, Timestamp.MAX, Timestamp.MAX);
-    }
-
     private @Nullable ByteSlice inSection(ByteSlice key, Timestamp atMost) {
         if (!key.equals(lastKey)) {
             lastEntry =
@@ -172,25 +148,6 @@ public final class KeyRecords implements AutoCloseable {
         return lastEntry == null || NewestSection.commit(lastEntry).isAfter(atMost)
                 ? null
                 : lastEntry;
-    }
-
-    private @Nullable ByteSlice newer(
-            ByteSlice key, @Nullable ByteSlice ofHistory, @Nullable ByteSlice ofSection) {
-        if (ofHistory == null || ofSection == null) {
-            return ofHistory == null ? ofSection : ofHistory;
-        }
-        Timestamp commit = NewestSection.commit(ofHistory);
-        int order = commit.compareTo(NewestSection.commit(ofSection));
-        if (order != 0) {
-            return order > 0 ? ofHistory : ofSection;
-        }
-        return NewestSection.entry(
-                commit,
-                NewestSection.prevailing(
-                        VersionKey.encode(key, commit),
-                        NewestSection.record(ofHistory),
-                        NewestSection.record(ofSection),
-                        snapshot::get));
     }
 
     private KeyHistory history() {

@@ -12,7 +12,7 @@ import io.quorate.tso.api.Timestamp;
 final class SectionLoad implements BulkLoad {
     private final BulkLoad newest;
     private final BulkLoad others;
-    private final boolean separates;
+
     private final Generation generation;
     private final Runnable onClose;
 
@@ -22,11 +22,10 @@ final class SectionLoad implements BulkLoad {
     /// The timestamp of that key's last change so far, which has replaced the next one.
     private Timestamp lastChange = Timestamp.ZERO;
 
-    /// @param separates false to load everything into the history, as earlier releases read it
     /// @param generation takes the history, and stays open until the load is closed
-    SectionLoad(StorageEngine stored, boolean separates, Generation generation, Runnable onClose) {
+    SectionLoad(StorageEngine stored, Generation generation, Runnable onClose) {
         this.generation = generation;
-        this.separates = separates;
+
         this.onClose = onClose;
         newest = stored.bulkLoad();
         try {
@@ -44,7 +43,7 @@ final class SectionLoad implements BulkLoad {
             return;
         }
         boolean isChange = WriteRecord.isChange(value);
-        boolean isNewest = separates && isChange && !VersionKey.isOf(key, prefix);
+        boolean isNewest = isChange && !VersionKey.isOf(key, prefix);
         if (isNewest) {
             prefix = VersionKey.prefixOf(key);
             lastChange = Timestamp.ZERO;

@@ -26,7 +26,7 @@ final class SectionWriter {
     private static final int FETCHED_BYTES_MAX = 32 << 20;
 
     private final StorageEngine stored;
-    private final Frontier frontier;
+
     private final Generations generations;
 
     // The translated writes. Each list ascends by user key, which shortens the memtable's searches.
@@ -51,9 +51,9 @@ final class SectionWriter {
     private boolean isEntryWritten;
     private @Nullable ByteSlice writtenEntry;
 
-    SectionWriter(StorageEngine stored, Frontier frontier, Generations generations) {
+    SectionWriter(StorageEngine stored, Generations generations) {
         this.stored = stored;
-        this.frontier = frontier;
+
         this.generations = generations;
     }
 
@@ -85,7 +85,7 @@ final class SectionWriter {
         place(
                 versionKey,
                 WriteRecord.refersToValue(record) && !hasOwnLock(record) ? inlined(record) : record,
-                null);
+                isEntryOutdatedInHistory(versionKey) ? ByteSlice.EMPTY : null);
         endKey();
     }
 
@@ -145,28 +145,7 @@ final class SectionWriter {
     private void putChange(ByteSlice versionKey, ByteSlice written, @Nullable ByteSlice replaced) {
         ByteSlice record =
                 WriteRecord.isShared(written) ? withLocalValue(versionKey, written) : written;
-        if (frontier.covers(key)) {
-            place(
-                    versionKey,
-                    WriteRecord.refersToValue(record) ? inlined(record) : record,
-                    replaced);
-        } else {
-            if (frontier.isStarted() && WriteRecord.isDeletion(record)) {
-                copyDeletedEntry(VersionKey.timestamp(versionKey));
-            }
-            putInHistory(versionKey, record);
-        }
-    }
-
-    /// Copies an unconverted key's entry to the history if its value is in DEFAULT. An ingested file may replace the entry of a
-    /// deleted row, and garbage collection finds a value only through its record.
-    private void copyDeletedEntry(Timestamp deletion) {
-        ByteSlice entry = entry();
-        if (entry != null
-                && NewestSection.commit(entry).isBefore(deletion)
-                && WriteRecord.refersToValue(NewestSection.record(entry))) {
-            moveToHistory(entry, deletion, false);
-        }
+        place(versionKey, WriteRecord.refersToValue(record) ? inlined(record) : record, replaced);
     }
 
     private void place(ByteSlice versionKey, ByteSlice record, @Nullable ByteSlice replaced) {
@@ -198,9 +177,9 @@ final class SectionWriter {
         Write put = generations.open().put(versionKey, record, replacedAt);
         movedBytes += entry.length();
         // Right after the copy of a DELETE, the memtable inserts it without a search.
-        if (isOfBatch || (movedBytes < COPIED_BYTES_MAX && frontier.covers(key))) {
+        if (isOfBatch || movedBytes < COPIED_BYTES_MAX) {
             history.add(put);
-        } else if (frontier.covers(key) || !prevailsInHistory(versionKey, record)) {
+        } else {
             copies.add(put);
             copiedBytes += entry.length();
             if (copiedBytes >= COPIED_BYTES_MAX) {
@@ -211,10 +190,19 @@ final class SectionWriter {
         }
     }
 
-    private boolean prevailsInHistory(ByteSlice versionKey, ByteSlice ofSection) {
+    /// Returns whether the key's entry precedes a change, and the history has a later form of that
+    /// entry, which moving it would overwrite. Only a key that is not converted can have one.
+    private boolean isEntryOutdatedInHistory(ByteSlice change) {
+        ByteSlice entry = generations.isStarted() ? null : entry();
+        if (entry == null || !NewestSection.commit(entry).isBefore(VersionKey.timestamp(change))) {
+            return false;
+        }
+        ByteSlice versionKey = VersionKey.encode(key, NewestSection.commit(entry));
         ByteSlice twin = storedInHistory(versionKey);
         return twin != null
-                && NewestSection.prevailing(versionKey, twin, ofSection, stored::get).equals(twin);
+                && NewestSection.prevailing(
+                                versionKey, twin, NewestSection.record(entry), stored::get)
+                        .equals(twin);
     }
 
     private void delete(ByteSlice versionKey) {

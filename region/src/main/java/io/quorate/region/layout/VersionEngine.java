@@ -17,27 +17,23 @@ import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The engine as regions use it: WRITE is one map by version keys, which this class keeps in two sections of the engine below.
-/// Until the first [#convert] it writes only what earlier releases read.
 ///
 /// A key's newest change may be deleted only with or after its older ones.
 public final class VersionEngine implements StorageEngine {
     private final StorageEngine stored;
 
-    /// A write reads the entries that it replaces. Appliers write disjoint keys, and share this lock. Sweeps and the conversion
+    /// A write reads the entries that it replaces. Appliers write disjoint keys, and share this lock. Sweeps
     /// touch the same keys from other threads, and hold it exclusively.
     private final TieredLock lock = new TieredLock();
 
     private final AtomicInteger openLoads = new AtomicInteger();
 
-    /// Raised under the exclusive lock, after the data is converted.
-    private volatile Frontier frontier;
+    private final long convertedBytes;
 
     /// Changed under the exclusive lock.
     private volatile Generations generations;
@@ -45,84 +41,38 @@ public final class VersionEngine implements StorageEngine {
     /// The greatest timestamp of a record that this object has written.
     private final AtomicLong newestWritten = new AtomicLong();
 
-    /// Counts the changes of `frontier` and `generations`, and the writes whose keys are not reported to `written`.
+    /// Counts the changes of `generations`.
     private final AtomicLong epoch = new AtomicLong();
 
-    /// The user keys written since a step of the conversion began; null between steps.
-    private volatile @Nullable Queue<ByteSlice> written;
-
+    /// Opens a store. One from before cluster version 4 is [converted][LayoutConversion] first, which
+    /// rewrites all its rows.
     public VersionEngine(StorageEngine stored) {
         this.stored = stored;
-        frontier = Frontier.decode(stored.get(Family.STATE, Frontier.RECORD));
+        convertedBytes = new LayoutConversion(stored).finish();
         generations = Generations.decode(stored.get(Family.STATE, Generations.RECORD));
     }
 
-    /// Whether the conversion has begun, which implies that all nodes know the layout.
-    public boolean usesSections() {
-        return frontier.isStarted();
+    /// Returns the bytes that were converted when the store was opened.
+    public long convertedBytes() {
+        return convertedBytes;
     }
 
-    /// The first user key that is not converted; null if all are.
-    public @Nullable ByteSlice unconvertedFrom() {
-        return frontier.key();
-    }
-
-    /// Converts the keys of about so many records, together with the frontier in one batch. For one thread.
-    ///
-    /// @return the bytes that it has rewritten; negative if a bulk load is in the way
-    public long convert(int recordsMax) {
-        Queue<ByteSlice> meanwhile = new ConcurrentLinkedQueue<>();
-        exclusively(() -> written = meanwhile);
-        try {
-            long epochBefore = epoch.get();
-            ByteSlice from = frontier.key();
-            if (from == null) {
-                return 0;
-            }
-            // The search may cross many tombstones, so writers do not wait for it.
-            ConversionStep step;
-            try (VersionSnapshot before = snapshot()) {
-                step = new ConversionStep(before, from, recordsMax);
-            }
-            lock.exclusive().lock();
-            try (VersionSnapshot now = snapshot()) {
-                if (openLoads.get() > 0 || epoch.get() != epochBefore) {
-                    return -1;
-                }
-                SectionWriter writer = new SectionWriter(stored, frontier, generations);
-                long bytes = step.promote(now, meanwhile, writer);
-                moveFrontier(step.end(), writer);
-                return bytes;
-            } finally {
-                lock.exclusive().unlock();
-            }
-        } finally {
-            written = null;
-        }
-    }
-
-    /// Ingests a file of records by version keys, and converts them if the conversion has begun. A
-    /// leader builds such files until its own store [#usesSections]. After a crash the caller has to
-    /// repeat this before the keys are read.
+    /// Ingests a file of records by version keys, and converts them. Only the log of an earlier release
+    /// has such files. After a crash the caller has to repeat this before the keys are read.
     ///
     /// @param keys contains the file's user keys
     public void ingestUnconverted(ByteSlice file, KeyRange keys) {
         exclusively(() -> {
-            epoch.incrementAndGet();
-            if (usesSections()) {
-                // The file is durable at once.
-                stored.flush();
-            }
+            // The file is durable at once.
+            stored.flush();
             ingest(Family.WRITE, file);
-            if (frontier.covers(keys.start())) {
-                promoteAll(keys.intersect(new KeyRange(ByteSlice.EMPTY, frontier.key())));
-            }
+            promoteAll(keys);
         });
     }
 
     /// Promotes the rows of a range whose newest version is in the first generation.
     private void promoteAll(KeyRange keys) {
-        SectionWriter writer = new SectionWriter(stored, frontier, generations);
+        SectionWriter writer = new SectionWriter(stored, generations);
         try (VersionSnapshot now = snapshot();
                 Cursor records =
                         now.cursorOf(Generation.FIRST, FamilyRanges.of(Family.WRITE, keys), 0)) {
@@ -167,14 +117,13 @@ public final class VersionEngine implements StorageEngine {
         stored.write(first);
     }
 
-    /// Closes the open generation and begins the next one. Does nothing before the conversion has
-    /// ended, or during a bulk load.
+    /// Closes the open generation and begins the next one. Does nothing during a bulk load.
     ///
     /// @param newestLoaded an upper bound on the timestamps of the records that were in the engine
     ///     when it was opened, or that came in bulk loads
     public void beginGeneration(Timestamp newestLoaded) {
         exclusively(() -> {
-            if (frontier.key() == null && openLoads.get() == 0) {
+            if (openLoads.get() == 0) {
                 Timestamp newest = Timestamp.max(newestLoaded, new Timestamp(newestWritten.get()));
                 store(generations.withNext(newest));
             }
@@ -273,9 +222,7 @@ public final class VersionEngine implements StorageEngine {
     /// Whether a batch only deletes versions that newer ones have replaced, as most sweeps do. Those never return to the newest
     /// section, so their deletion need not stop the appliers.
     private boolean deletesOnlyHistory(EngineBatch batch) {
-        if (frontier.key() != null) {
-            return false;
-        }
+
         ByteSlice lastKey = null;
         ByteSlice entry = null;
         for (EngineBatch.Write write : batch.writes()) {
@@ -300,17 +247,14 @@ public final class VersionEngine implements StorageEngine {
     }
 
     private void translate(List<KeyedWrites> regions) {
-        SectionWriter writer = new SectionWriter(stored, frontier, generations);
-        Queue<ByteSlice> watcher = written;
+        SectionWriter writer = new SectionWriter(stored, generations);
+
         List<EngineBatch.Write> state = new ArrayList<>();
         for (KeyedWrites region : regions) {
             writer.addAll(region);
             state.addAll(region.state());
             if (region.hasRecords()) {
                 newestWritten.accumulateAndGet(region.newest().value(), Math::max);
-                if (watcher != null) {
-                    region.keys().forEach(write -> watcher.add(write.key()));
-                }
             }
         }
         writer.finish(state);
@@ -319,15 +263,12 @@ public final class VersionEngine implements StorageEngine {
     @Override
     public VersionSnapshot snapshot() {
         long epochBefore = epoch.get();
-        Frontier knownFrontier = frontier;
+
         Generations knownGenerations = generations;
         EngineSnapshot snapshot = stored.snapshot();
         return epoch.get() == epochBefore
                 ? new VersionSnapshot(
-                        snapshot,
-                        knownFrontier,
-                        knownGenerations,
-                        new Timestamp(newestWritten.get()))
+                        snapshot, knownGenerations, new Timestamp(newestWritten.get()))
                 : VersionSnapshot.of(snapshot);
     }
 
@@ -353,15 +294,7 @@ public final class VersionEngine implements StorageEngine {
     public BulkLoad bulkLoad() {
         lock.shared().lock();
         try {
-            BulkLoad load =
-                    new SectionLoad(
-                            stored,
-                            usesSections(),
-                            generations.open(),
-                            () -> {
-                                epoch.incrementAndGet();
-                                openLoads.decrementAndGet();
-                            });
+            BulkLoad load = new SectionLoad(stored, generations.open(), openLoads::decrementAndGet);
             openLoads.incrementAndGet();
             return load;
         } finally {
@@ -502,14 +435,6 @@ public final class VersionEngine implements StorageEngine {
         try (EngineSnapshot now = stored.snapshot()) {
             return now.countBytes(Family.WRITE, storedKeys.start(), storedKeys.end(), 1) == 0;
         }
-    }
-
-    private void moveFrontier(@Nullable ByteSlice key, SectionWriter writer) {
-        Frontier moved = new Frontier(true, key);
-        writer.finish(
-                List.of(new EngineBatch.Write(Family.STATE, Frontier.RECORD, moved.encode())));
-        frontier = moved;
-        epoch.incrementAndGet();
     }
 
     private void store(Generations changed) {

@@ -17,20 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// A snapshot that shows WRITE as one map by version keys, and gives direct access to its two sections.
 public final class VersionSnapshot implements EngineSnapshot {
     private final EngineSnapshot stored;
-    private final Frontier frontier;
+
     private final Generations generations;
     private final Timestamp newestWritten;
 
     /// @param newestWritten about the timestamp of the store's newest record; zero if unknown
-    VersionSnapshot(
-            EngineSnapshot stored,
-            Frontier frontier,
-            Generations generations,
-            Timestamp newestWritten) {
+    VersionSnapshot(EngineSnapshot stored, Generations generations, Timestamp newestWritten) {
         this.newestWritten = newestWritten;
         this.generations = generations;
         this.stored = stored;
-        this.frontier = frontier;
     }
 
     /// The view of a snapshot of a [VersionEngine], or of the engine below one. Close only one of the two.
@@ -39,14 +34,8 @@ public final class VersionSnapshot implements EngineSnapshot {
                 ? view
                 : new VersionSnapshot(
                         snapshot,
-                        Frontier.decode(snapshot.get(Family.STATE, Frontier.RECORD)),
                         Generations.decode(snapshot.get(Family.STATE, Generations.RECORD)),
                         Timestamp.ZERO);
-    }
-
-    /// As [VersionEngine#usesSections].
-    public boolean usesSections() {
-        return frontier.isStarted();
     }
 
     /// As [VersionEngine#usesGenerations].
@@ -58,12 +47,13 @@ public final class VersionSnapshot implements EngineSnapshot {
     ///
     /// @param tombstonesMax as for [#impatientCursor]; 0 for no limit
     public Cursor newestChanges(KeyRange range, int tombstonesMax) {
-        if (frontier.covers(range)) {
-            return section(range, tombstonesMax);
-        }
-        KeyRange bounds = FamilyRanges.of(Family.WRITE, range);
-        return new UnconvertedCursor(
-                impatientCursor(Family.WRITE, bounds.start(), bounds.end(), tombstonesMax));
+        return new SectionCursor(
+                storedCursor(
+                        Family.WRITE,
+                        NewestSection.lower(range),
+                        NewestSection.upper(range),
+                        tombstonesMax),
+                NewestSection.START);
     }
 
     /// A cursor over the history section alone, by version keys.
@@ -71,7 +61,7 @@ public final class VersionSnapshot implements EngineSnapshot {
         return allGenerations(FamilyRanges.of(Family.WRITE, range), 0);
     }
 
-    /// What the newest section has for a user key. Before the conversion the history may have a newer change.
+    /// What the newest section has for a user key.
     public @Nullable ByteSlice sectionEntry(ByteSlice key) {
         return stored.get(Family.WRITE, NewestSection.key(key));
     }
@@ -141,7 +131,7 @@ public final class VersionSnapshot implements EngineSnapshot {
         return new UnionCursor(
                 allGenerations(bounds, tombstonesMax),
                 new NewestVersionsCursor(
-                        section(NewestSection.userKeysBetween(lower, upper), tombstonesMax),
+                        newestChanges(NewestSection.userKeysBetween(lower, upper), tombstonesMax),
                         bounds),
                 (key, ofHistory, ofSection) ->
                         NewestSection.prevailing(key, ofHistory, ofSection, stored::get));
@@ -162,7 +152,7 @@ public final class VersionSnapshot implements EngineSnapshot {
 
     /// Returns this snapshot as it would be without its oldest generation. Do not close the result.
     VersionSnapshot withoutOldestGeneration() {
-        return new VersionSnapshot(stored, frontier, generations.withoutOldest(), newestWritten);
+        return new VersionSnapshot(stored, generations.withoutOldest(), newestWritten);
     }
 
     Timestamp newestWritten() {
@@ -191,26 +181,12 @@ public final class VersionSnapshot implements EngineSnapshot {
                 stored.cursor(Family.WRITE, keys.start(), keys.end()), generation);
     }
 
-    boolean isConverted(ByteSlice key) {
-        return frontier.covers(key);
-    }
-
     List<@Nullable ByteSlice> sectionEntries(List<ByteSlice> keys) {
         List<ByteSlice> storedKeys = new ArrayList<>(keys.size());
         for (ByteSlice key : keys) {
             storedKeys.add(NewestSection.key(key));
         }
         return stored.getAll(Family.WRITE, storedKeys);
-    }
-
-    private Cursor section(KeyRange range, int tombstonesMax) {
-        return new SectionCursor(
-                storedCursor(
-                        Family.WRITE,
-                        NewestSection.lower(range),
-                        NewestSection.upper(range),
-                        tombstonesMax),
-                NewestSection.START);
     }
 
     private Cursor storedCursor(

@@ -8,7 +8,7 @@
 /// The layout is local to a store, and independent of regions. These invariants hold in every snapshot of the engine:
 ///
 /// - WRITE is the union of the sections. Where both have a record, `NewestSection.prevailing` chooses.
-/// - Below the store's [Frontier], each key's newest PUT or DELETE is in the newest section.
+/// - Each key's newest PUT or DELETE is in the newest section.
 /// - A DELETE is always in the history too. Garbage collection finds it there, and an ingested file cannot overwrite it.
 ///   A PUT therefore needs to know only whether its key has a row.
 /// - No version that a DELETE hides is in a later generation than the DELETE.

@@ -42,10 +42,7 @@ public final class LoggedWrites {
         for (Write write : command.writes()) {
             Cancellation.step();
             ByteSlice record = write.value();
-            if (write.family() == Family.WRITE
-                    && record != null
-                    && WriteRecord.isChange(record)
-                    && snapshot.usesSections()) {
+            if (write.family() == Family.WRITE && record != null && WriteRecord.isChange(record)) {
                 ByteSlice completed = completed(write.key(), record);
                 add(new Write(Family.WRITE, write.key(), completed), replacedBy(write.key()));
             } else {

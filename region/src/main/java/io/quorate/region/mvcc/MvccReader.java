@@ -322,11 +322,6 @@ public final class MvccReader implements AutoCloseable {
                 : entry;
     }
 
-    /// Whether files of new records are to be built for the newest section.
-    public boolean usesSections() {
-        return snapshot.usesSections();
-    }
-
     /// Whether any of the keys, which are read together, has a PUT or DELETE.
     public boolean hasChangeOfAny(List<ByteSlice> keys) {
         return records.newestChanges(keys).stream().anyMatch(change -> change != null);

@@ -25,6 +25,7 @@ import io.quorate.region.api.TxnStatus;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeldLocks;
@@ -54,7 +55,7 @@ final class ScriptWorld {
     private static final RegionHeader HEADER =
             new RegionHeader(new RegionId(2), new RegionEpoch(1, 1));
 
-    private final StorageEngine engine = new MemoryEngine(new MemoryStorage());
+    private final StorageEngine engine = new VersionEngine(new MemoryEngine(new MemoryStorage()));
     private final HeldLocks held;
     private Retention retention = Retention.ALL;
 

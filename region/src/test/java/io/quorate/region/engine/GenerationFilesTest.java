@@ -61,7 +61,6 @@ final class GenerationFilesTest {
     @Test
     void theFormatRisesWithTheFirstRecordOfAGeneration() throws IOException, RocksDBException {
         try (VersionEngine engine = new VersionEngine(open("store"))) {
-            engine.convert(1);
             commit(engine, 10);
             commit(engine, 20);
             engine.flush();

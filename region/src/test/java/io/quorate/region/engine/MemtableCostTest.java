@@ -41,9 +41,10 @@ class MemtableCostTest {
         batch.delete(Family.LOCK, kept);
         batch.delete(Family.LOCK, removed);
         batch.put(Family.LOCK, kept, ByteSlice.of(3));
+        VersionEngine versions = new VersionEngine(engine);
         long before = engine.db().getLatestSequenceNumber();
 
-        new VersionEngine(engine).write(batch);
+        versions.write(batch);
 
         assertThat(engine.get(Family.LOCK, removed)).isNull();
         assertThat(engine.get(Family.LOCK, kept)).isEqualTo(ByteSlice.of(3));

@@ -37,6 +37,7 @@ import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.VersionScan;
 import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.skip.SkippingSnapshot;
+import io.quorate.region.testing.OldLayout;
 import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,7 +64,11 @@ class StorageBudgetsTest {
     void aRowOfEightKibibytesIsOneRecord(Origin origin) {
         try (Table table = new Table("wide", origin != Origin.EARLIER_RELEASE)) {
             table.write(IntStream.range(0, 100), 8 << 10, origin);
-            table.engine.convert(1_000);
+            if (origin == Origin.EARLIER_RELEASE) {
+                OldLayout.rewrite(table.rocks);
+                assertThat(new VersionEngine(table.rocks).convertedBytes())
+                        .isGreaterThan(800 << 10);
+            }
             table.compact();
 
             Work scan = table.count(snapshot -> assertThat(rows(snapshot)).hasSize(100));
@@ -297,9 +302,9 @@ class StorageBudgetsTest {
         final Random random = new Random(1);
         long time = 10;
 
-        Table(String name, boolean isConverted) {
+        Table(String name, boolean hasGenerations) {
             rocks = RocksEngine.open(directory.resolve(name), 64 << 20);
-            engine = isConverted ? Converted.withGenerations(rocks) : new VersionEngine(rocks);
+            engine = hasGenerations ? Converted.withGenerations(rocks) : new VersionEngine(rocks);
             changes = new ChangeIndex(engine, new RegionId(2), Timestamp.ZERO);
         }
 

@@ -9,7 +9,6 @@ import io.quorate.region.engine.RocksEngine;
 import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
-import io.quorate.sim.SimWorld;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
 import io.quorate.tso.api.Timestamp;
@@ -39,15 +38,13 @@ class ConversionSpaceTest {
     @ValueSource(ints = {250, 4_000})
     void theOldCopyIsFreedAndLittleRoomIsNeeded(int rowBytes) {
         long before;
-        try (SimWorld world = new SimWorld(1);
-                VersionEngine engine = new VersionEngine(RocksEngine.open(directory, 256 << 20))) {
+        try (RocksEngine engine = RocksEngine.open(directory, 256 << 20)) {
             fill(engine, rowBytes);
             before = bytesOf(files());
-            LayoutConverter converter =
-                    new LayoutConverter(world.env(), engine, DATA_BYTES / PORTIONS);
+            LayoutConversion conversion = new LayoutConversion(engine);
             long peak = 0;
-            while (!converter.isDone()) {
-                world.run(world.env(), () -> converter.run(() -> true));
+            while (!conversion.isDone()) {
+                conversion.convertPortion(DATA_BYTES / PORTIONS);
                 engine.flush();
                 // A compaction deletes its inputs only after it has written its outputs.
                 Map<File, Long> together = files();
@@ -57,12 +54,11 @@ class ConversionSpaceTest {
             }
             assertThat(peak - before).isBetween(1L, COMPACTION_BYTES_MAX);
         }
-        // No background compaction runs now. The last step's old copy, of 2 MiB at most, is left to
-        // RocksDB.
+        // No background compaction runs now.
         assertThat(bytesOf(files())).isBetween((long) DATA_BYTES, before + (3 << 20));
     }
 
-    private static void fill(VersionEngine engine, int rowBytes) {
+    private static void fill(RocksEngine engine, int rowBytes) {
         SplittableRandom random = new SplittableRandom(1);
         Timestamp start = new Timestamp(10);
         int row = 10_000_000;

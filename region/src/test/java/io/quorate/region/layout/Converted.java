@@ -5,7 +5,7 @@ import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
 
-/// Engines whose conversion is complete.
+/// Engines in the present layout.
 public final class Converted {
     private Converted() {}
 
@@ -13,17 +13,9 @@ public final class Converted {
         return withGenerations(new MemoryEngine(new MemoryStorage()));
     }
 
-    public static VersionEngine over(StorageEngine stored) {
-        VersionEngine engine = new VersionEngine(stored);
-        while (engine.unconvertedFrom() != null) {
-            engine.convert(512);
-        }
-        return engine;
-    }
-
-    /// Returns an engine as at cluster version 6. That of [#over] stays at version 5.
+    /// Returns an engine as at cluster version 6, whose history has left the first generation.
     public static VersionEngine withGenerations(StorageEngine stored) {
-        VersionEngine engine = over(stored);
+        VersionEngine engine = new VersionEngine(stored);
         engine.beginGeneration(Timestamp.ZERO);
         engine.dropOldestGeneration();
         return engine;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.BulkLoad;
 import io.quorate.region.api.EngineBatch;
-import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
@@ -46,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Compares the engine with one sorted map of all records, under writes, steps of the conversion, files, sweeps, generations,
+/// Compares the engine with one sorted map of all records, under writes, a conversion, files, sweeps, generations,
 /// copies and crashes.
 @Scaled
 class VersionEngineTest {
@@ -57,7 +56,7 @@ class VersionEngineTest {
         int seeds = 0;
         int dropped = 0;
         for (int seed : Seeds.of(40, 3_000)) {
-            Run run = new Run(seed);
+            Run run = new Run(seed, seed % 2 == 0);
             for (int step = 0; step < 160; step++) {
                 try {
                     run.step();
@@ -77,7 +76,7 @@ class VersionEngineTest {
     @Test
     void aValidationFindsADeletionInAClosedGeneration() {
         Run run = new Run(1);
-        run.engine.convert(1);
+
         List<Timestamp> after = new ArrayList<>();
         for (Kind kind : List.of(Kind.PUT, Kind.DELETE, Kind.PUT)) {
             run.engine.beginGeneration(Timestamp.ZERO);
@@ -112,7 +111,7 @@ class VersionEngineTest {
     @ValueSource(booleans = {false, true})
     void aLockOfACollectedRowRevealsNoOlderVersion(boolean isInFirstGeneration) {
         Run run = new Run(1);
-        run.engine.convert(1);
+
         if (!isInFirstGeneration) {
             run.engine.beginGeneration(Timestamp.ZERO);
         }
@@ -135,7 +134,7 @@ class VersionEngineTest {
     @Test
     void aCopyOfALiveVersionExpiresWithoutItsValue() {
         Run run = new Run(1);
-        run.engine.convert(1);
+
         WriteRecord put = run.add(key(5), Kind.PUT, 10_000);
         ByteSlice at = run.model.firstKey();
         run.put(Family.DEFAULT, VersionKey.encode(key(5), put.start()), put.shortValue());
@@ -152,7 +151,7 @@ class VersionEngineTest {
     @Test
     void aCarriedVersionLeaksNoValue() {
         Run run = new Run(1);
-        run.engine.convert(1);
+
         run.engine.beginGeneration(Timestamp.ZERO);
         replaceByACarriedVersion(run);
 
@@ -160,13 +159,13 @@ class VersionEngineTest {
         run.checkNothingLeaks();
     }
 
-    /// A store that still converts its rows sweeps them, while its leader may use generations.
+    /// A store sweeps its history until it begins generations, while its leader may use them.
     @Test
     void aSweptCarriedVersionLeaksNoValue() {
         Run run = new Run(1);
         run.commit(key(6), Kind.PUT);
         run.commit(key(7), Kind.PUT);
-        run.engine.convert(1);
+
         replaceByACarriedVersion(run);
 
         run.safePoint = new Timestamp(run.time);
@@ -179,21 +178,24 @@ class VersionEngineTest {
     }
 
     @Test
-    void writesOnlyTheOldLayoutBeforeTheConversion() {
-        Run run = new Run(1);
+    void aConversionResumesAfterACrash() {
+        Run run = new Run(1, true);
         for (int i = 0; i < 20; i++) {
             run.write();
         }
-        run.copy();
-        try (EngineSnapshot raw = new MemoryEngine(run.storage).snapshot();
-                Cursor all = raw.cursor(Family.WRITE, ByteSlice.EMPTY, null)) {
-            List<ByteSlice> keys = new ArrayList<>();
-            for (all.seekToFirst(); all.valid(); all.next()) {
-                keys.add(all.key());
-            }
-            assertThat(keys).containsExactlyElementsOf(run.model.keySet());
-            assertThat(raw.countBytes(Family.STATE, ByteSlice.EMPTY, null, 1)).isZero();
-        }
+        LayoutConversion interrupted = new LayoutConversion(run.memory);
+        assertThat(interrupted.step(3)).isPositive();
+        run.flush();
+        assertThat(interrupted.step(3)).isPositive();
+        assertThat(interrupted.isDone()).isFalse();
+
+        run.restart(false);
+
+        assertThat(run.engine.convertedBytes()).isPositive();
+        run.check();
+        run.restart(false);
+        assertThat(run.engine.convertedBytes()).isZero();
+        run.checkNothingLeaks();
     }
 
     /// A KEY SHARE lock may commit at the timestamp of a later PUT, and a made-up outcome token may leave a rollback there.
@@ -201,7 +203,7 @@ class VersionEngineTest {
     @EnumSource(names = {"LOCK", "ROLLBACK"})
     void aPutReplacesTheRecordAtItsTimestamp(Kind earlier) {
         Run run = new Run(1);
-        run.engine.convert(1);
+
         WriteRecord put = run.add(key(5), Kind.PUT, 10);
         ByteSlice at = run.model.firstKey();
         WriteRecord first =
@@ -228,31 +230,32 @@ class VersionEngineTest {
     @Test
     void aReplayedFileKeepsTheValuesThatWereMovedInline() {
         for (int seed = 0; seed < 10; seed++) {
-            Run run = new Run(seed);
+            Run run = new Run(seed, true);
             WriteRecord put = run.add(key(5), Kind.PUT, 300);
             run.put(Family.DEFAULT, VersionKey.encode(key(5), put.start()), put.shortValue());
-            try (SstFormat.Writer writer = run.engine.sstFormat().newWriter(Family.WRITE)) {
+            try (SstFormat.Writer writer = run.memory.sstFormat().newWriter(Family.WRITE)) {
                 writer.put(run.model.firstKey(), Run.logged(put).encode());
                 ByteSlice file = writer.finish();
-                run.engine.ingestUnconverted(file, KeyRange.ALL);
-                run.engine.convert(10);
+                run.memory.flush();
+                run.log.clear();
+                run.memory.sstFormat().ingest(Family.WRITE, file);
+                run.restart(false);
                 run.engine.ingestUnconverted(file, KeyRange.ALL);
             }
 
             run.check();
             run.write();
             run.check();
-            run.engine.convert(100);
-            run.check();
+
             run.checkNothingLeaks();
         }
     }
 
-    /// The leader has collected the row and loads its key again, while this store has neither converted nor swept the DELETE.
+    /// The leader has collected the row and loads its key again, while this store has not swept the DELETE.
     @Test
-    void aFileOverADeletedUnconvertedRowLeaksNoValue() {
+    void aFileOverADeletedRowLeaksNoValue() {
         Run run = new Run(1);
-        run.engine.convert(1);
+
         WriteRecord put = run.add(key(5), Kind.PUT, 10_000);
         run.put(Family.DEFAULT, VersionKey.encode(key(5), put.start()), put.shortValue());
         run.put(Family.WRITE, run.model.firstKey(), Run.logged(put).encode());
@@ -312,19 +315,41 @@ class VersionEngineTest {
 
         MemoryStorage storage = new MemoryStorage();
         MemoryEngine memory;
+
+        /// Null while an earlier release, which has converted no key yet, writes to `memory`.
         VersionEngine engine;
+
         int droppedGenerations;
         long time = 10;
         Timestamp safePoint = Timestamp.ZERO;
         boolean writesAfterSnapshot;
 
         Run(long seed) {
-            random = new Random(seed);
-            open();
+            this(seed, false);
         }
 
-        void open() {
+        Run(long seed, boolean isEarlierRelease) {
+            random = new Random(seed);
+            open(isEarlierRelease);
+        }
+
+        void restart(boolean isEarlierRelease) {
+            List<Runnable> entries = List.copyOf(log);
+            log.clear();
+            open(isEarlierRelease);
+            entries.forEach(this::apply);
+        }
+
+        void flush() {
+            memory.flush();
+            log.clear();
+        }
+
+        void open(boolean isEarlierRelease) {
             memory = new MemoryEngine(storage);
+            if (isEarlierRelease) {
+                return;
+            }
             engine =
                     new VersionEngine(
                             (StorageEngine)
@@ -345,25 +370,70 @@ class VersionEngineTest {
                                             }));
         }
 
+        /// An earlier release writes, and its last start may convert some keys before a crash.
+        void stepEarlierRelease() {
+            switch (random.nextInt(24)) {
+                case 0 -> {
+                    memory = new MemoryEngine(storage);
+                    new LayoutConversion(memory).step(1 + random.nextInt(KEYS));
+                    if (random.nextBoolean()) {
+                        memory.flush();
+                    }
+                    restart(false);
+                }
+                case 1, 2 -> flush();
+                case 3 -> restart(true);
+                case 4 -> advanceSafePoint();
+                case 5, 6 -> ingest();
+                case 7, 8, 9, 10 -> share();
+                case 11 -> copy();
+                default -> write();
+            }
+        }
+
+        void advanceSafePoint() {
+            safePoint =
+                    Timestamp.max(
+                            safePoint, new Timestamp(Math.max(0, time - 4L * random.nextInt(20))));
+        }
+
+        /// Writes a batch in the layout of the running release.
+        void store(EngineBatch batch) {
+            if (engine != null) {
+                engine.write(batch);
+                return;
+            }
+            EngineBatch old = new EngineBatch();
+            for (EngineBatch.Write write : batch.writes()) {
+                if (write.family() == Family.WRITE && WriteRecord.isDeletion(write.value())) {
+                    // A file may replace the entry of a deleted row, so its record is copied.
+                    ByteSlice key = VersionKey.userKey(write.key());
+                    ByteSlice entry = memory.get(Family.WRITE, NewestSection.key(key));
+                    ByteSlice at =
+                            entry == null
+                                    ? null
+                                    : VersionKey.encode(key, NewestSection.commit(entry));
+                    if (at != null
+                            && WriteRecord.refersToValue(NewestSection.record(entry))
+                            && memory.get(Family.WRITE, at) == null) {
+                        old.put(Family.WRITE, at, NewestSection.record(entry));
+                    }
+                }
+                old.add(write);
+            }
+            memory.write(old);
+        }
+
         void step() {
-            switch (random.nextInt(18)) {
-                case 0, 1 -> {
-                    writesAfterSnapshot = random.nextBoolean();
-                    engine.convert(1 + random.nextInt(20));
-                    writesAfterSnapshot = false;
-                }
+            if (engine == null) {
+                stepEarlierRelease();
+                return;
+            }
+            switch (random.nextInt(2, 18)) {
                 case 2 -> engine.flush();
-                case 3 -> {
-                    open();
-                    List<Runnable> entries = List.copyOf(log);
-                    log.clear();
-                    entries.forEach(this::apply);
-                }
+                case 3 -> restart(false);
                 case 4 -> {
-                    safePoint =
-                            Timestamp.max(
-                                    safePoint,
-                                    new Timestamp(Math.max(0, time - 4L * random.nextInt(20))));
+                    advanceSafePoint();
                     collect(random.nextInt(30));
                 }
                 case 9 -> {
@@ -386,7 +456,7 @@ class VersionEngineTest {
         void put(Family family, ByteSlice key, ByteSlice value) {
             EngineBatch batch = new EngineBatch();
             batch.put(family, key, value);
-            apply(() -> engine.write(batch));
+            apply(() -> store(batch));
         }
 
         void commit(ByteSlice key, Kind kind) {
@@ -427,7 +497,11 @@ class VersionEngineTest {
                         VersionKey.encode(key, new Timestamp(time - 1)),
                         logged(record).encode());
             }
-            apply(() -> engine.write(prewrite));
+            apply(() -> store(prewrite));
+            if (engine == null) {
+                apply(() -> store(commit));
+                return;
+            }
             try (VersionSnapshot now = engine.snapshot();
                     MvccReader leader = new MvccReader(now, KeyRange.ALL)) {
                 LoggedWrites logged = new LoggedWrites(commit, leader, random.nextBoolean());
@@ -476,8 +550,9 @@ class VersionEngineTest {
                 batch.put(
                         Family.WRITE,
                         put.getKey(),
-                        (random.nextBoolean() ? shared : logged(shared)).encode());
-                apply(() -> engine.write(batch));
+                        (engine != null && random.nextBoolean() ? shared : logged(shared))
+                                .encode());
+                apply(() -> store(batch));
             }
         }
 
@@ -491,19 +566,26 @@ class VersionEngineTest {
             }
             ByteSlice record = add(key, Kind.PUT, 0).encode();
             Timestamp commit = new Timestamp(time - 1);
-            try (SstFormat.Writer writer = engine.sstFormat().newWriter(Family.WRITE)) {
+            try (SstFormat.Writer writer = memory.sstFormat().newWriter(Family.WRITE)) {
                 if (random.nextBoolean()) {
                     writer.put(NewestSection.key(key), NewestSection.entry(commit, record));
                     ByteSlice file = writer.finish();
                     // RocksDB flushes the writes that a file overlaps.
                     apply(() -> {
-                        engine.flush();
-                        engine.ingest(Family.WRITE, file);
+                        flush();
+                        memory.sstFormat().ingest(Family.WRITE, file);
                     });
                 } else {
                     writer.put(VersionKey.encode(key, commit), record);
                     ByteSlice file = writer.finish();
-                    apply(() -> engine.ingestUnconverted(file, new KeyRange(key, null)));
+                    apply(() -> {
+                        if (engine == null) {
+                            flush();
+                            memory.sstFormat().ingest(Family.WRITE, file);
+                        } else {
+                            engine.ingestUnconverted(file, new KeyRange(key, null));
+                        }
+                    });
                 }
             }
         }
@@ -545,9 +627,7 @@ class VersionEngineTest {
                                     safePoint,
                                     1 + random.nextInt(9),
                                     unjudged);
-                    if (random.nextInt(8) == 0) {
-                        engine.convert(5);
-                    }
+
                     engine.write(page.garbage());
                     from = page.resumeAt();
                     unjudged = page.unjudged();
@@ -557,28 +637,29 @@ class VersionEngineTest {
 
         /// As a Raft snapshot to another store.
         void copy() {
-            try (VersionSnapshot source = engine.snapshot()) {
+            try (VersionSnapshot source = VersionSnapshot.of(memory.snapshot())) {
                 storage = new MemoryStorage();
-                open();
-                if (source.usesSections() && random.nextBoolean()) {
-                    engine.convert(1);
-                    if (source.usesGenerations() || random.nextInt(4) == 0) {
-                        engine.beginGeneration(Timestamp.ZERO);
-                    }
+                open(engine == null);
+                if (engine != null
+                        && random.nextBoolean()
+                        && (source.usesGenerations() || random.nextInt(4) == 0)) {
+                    engine.beginGeneration(Timestamp.ZERO);
                 }
-                try (BulkLoad load = engine.bulkLoad()) {
+                try (BulkLoad load =
+                        engine == null
+                                ? new SectionLoad(memory, Generation.FIRST, () -> {})
+                                : engine.bulkLoad()) {
                     for (Family family : List.of(Family.DEFAULT, Family.WRITE)) {
                         FamilyRanges.forEach(
                                 source,
                                 family,
                                 KeyRange.ALL,
                                 (key, value) -> load.put(family, key, value));
-                        assertThat(engine.convert(1)).isNotPositive();
                     }
                     load.finish();
                 }
             }
-            engine.flush();
+            flush();
         }
 
         ByteSlice anyVersionKey() {
@@ -598,6 +679,9 @@ class VersionEngineTest {
         }
 
         void check() {
+            if (engine == null) {
+                return;
+            }
             try (VersionSnapshot snapshot = engine.snapshot()) {
                 TreeMap<ByteSlice, WriteRecord> stored = records(snapshot);
                 assertThat(model.entrySet().containsAll(stored.entrySet())).isTrue();
@@ -731,7 +815,9 @@ class VersionEngineTest {
         }
 
         void checkNothingLeaks() {
-            engine.convert(1_000);
+            if (engine == null) {
+                restart(false);
+            }
             safePoint = new Timestamp(time);
             if (engine.usesGenerations()) {
                 engine.beginGeneration(new Timestamp(time - 1));

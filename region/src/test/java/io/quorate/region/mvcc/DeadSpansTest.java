@@ -21,7 +21,6 @@ import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.format.WriteRecord.Kind;
-import io.quorate.region.layout.Converted;
 import io.quorate.region.layout.KeyedWrites;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.skip.DeadSpans;
@@ -65,8 +64,7 @@ class DeadSpansTest {
     }
 
     private static void explore(StorageEngine engine, long seed, int keys) {
-        Explorer explorer =
-                new Explorer(new Replica(engine, seed % 2 == 0), new Random(seed), keys);
+        Explorer explorer = new Explorer(new Replica(engine), new Random(seed), keys);
         for (int step = 0; step < STEPS; step++) {
             try {
                 explorer.step();
@@ -221,12 +219,9 @@ class DeadSpansTest {
         long time = 10;
 
         Replica(StorageEngine engine) {
-            this(engine, true);
-        }
 
-        Replica(StorageEngine engine, boolean isConverted) {
             this.engine = engine;
-            writer = isConverted ? Converted.over(engine) : new VersionEngine(engine);
+            writer = new VersionEngine(engine);
         }
 
         Timestamp now() {

@@ -9,7 +9,6 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
-import io.quorate.region.layout.Converted;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
@@ -21,7 +20,7 @@ final class GarbageScanTest {
     private static final ByteSlice VALUE = ByteSlice.wrap(new byte[1 << 20]);
     private static final Timestamp SAFE_POINT = new Timestamp(1_000);
 
-    private final VersionEngine engine = Converted.over(new MemoryEngine(new MemoryStorage()));
+    private final VersionEngine engine = new VersionEngine(new MemoryEngine(new MemoryStorage()));
 
     @Test
     void aPageEndsAmongManyLargeRows() {

@@ -108,7 +108,9 @@ class RecordTimesTest {
                         EngineSnapshot.class.getClassLoader(),
                         new Class<?>[] {EngineSnapshot.class},
                         (_, method, arguments) -> {
-                            calls.add(method.getName());
+                            if (!method.getName().equals("readsSlowly")) {
+                                calls.add(method.getName());
+                            }
                             return method.invoke(snapshot, arguments);
                         });
     }

@@ -18,6 +18,7 @@ import io.quorate.region.cache.RowCache;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
@@ -46,7 +47,8 @@ class ReplicaCacheTest {
 
     /// One region whose writes and reads are done in steps that mix.
     private static final class World {
-        private final StorageEngine engine = new MemoryEngine(new MemoryStorage());
+        private final StorageEngine stored = new MemoryEngine(new MemoryStorage());
+        private final StorageEngine engine = new VersionEngine(stored);
         private final Ticks clock = new Ticks();
         private final ReplicaCache cache;
         private final Random random;
@@ -317,7 +319,7 @@ class ReplicaCacheTest {
     private static List<Family> feed(World world, KeyRange range, CollectingRun run) {
         List<Family> cursors = new ArrayList<>();
         try (ReplicaCache.Fill fill = world.cache.beginFill();
-                EngineSnapshot snapshot = new ListingSnapshot(world.engine.snapshot(), cursors)) {
+                EngineSnapshot snapshot = new ListingSnapshot(world.stored.snapshot(), cursors)) {
             ProgramFeed.run(
                     SkippingSnapshot.plain(snapshot),
                     range,
@@ -344,7 +346,7 @@ class ReplicaCacheTest {
 
     /// How many rows the first of the requests for all gives.
     private static int rowsOfOneRequest(int bytes, BooleanSupplier hasTime) {
-        StorageEngine engine = new MemoryEngine(new MemoryStorage());
+        StorageEngine engine = new VersionEngine(new MemoryEngine(new MemoryStorage()));
         EngineBatch batch = new EngineBatch();
         ByteSlice value = ByteSlice.wrap(new byte[bytes]);
         for (int i = 0; i < KEYS; i++) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// batch adds one record to STATE, and sweeps remove the old ones.
 ///
 /// The index is local to the replica, and complete only after its *floor*. The floor rises whenever versions arrive without
-/// their keys being listed: by a split, a merge or a snapshot, or before the cluster version allows the index.
+/// their keys being listed: by a split, a merge or a snapshot, or under a release without the index.
 public final class ChangeIndex {
     /// With more changes than this, a scan of the region costs no more than looking them up.
     private static final int SPANS_MAX = 32_768;
@@ -103,10 +103,8 @@ public final class ChangeIndex {
     /// Declares that versions up to a timestamp may be unlisted once a batch is written.
     public void raiseFloor(EngineBatch batch, Timestamp newest) {
         floor = Timestamp.max(floor, newest);
-        isFloorStored = engine.usesSections();
-        if (isFloorStored) {
-            RegionRecords.putChangeFloor(batch, region, floor);
-        }
+        isFloorStored = true;
+        RegionRecords.putChangeFloor(batch, region, floor);
     }
 
     /// Spans of version keys, sorted by their starts, outside which nothing was committed after a timestamp.
@@ -152,10 +150,7 @@ public final class ChangeIndex {
     }
 
     private void add(EngineBatch batch, Timestamp newest, long index, ByteWriter spans) {
-        if (!engine.usesSections()) {
-            raiseFloor(batch, newest);
-            return;
-        }
+
         if (!isFloorStored) {
             raiseFloor(batch, floor);
         }

@@ -57,9 +57,6 @@ final class MaintenanceCostTest {
                         (_, engine) -> counting(StorageEngine.class, engine));
         try (BackupCluster cluster = new BackupCluster(1, 0, VersionRange.SUPPORTED, layout)) {
             return cluster.client(() -> {
-                while (cluster.counted("quorate_region_unconverted_stores_count") > 0) {
-                    cluster.sleep(Duration.ofSeconds(1));
-                }
                 cluster.sql(
                         "CREATE TABLE t (id int PRIMARY KEY, n int); ALTER TABLE t SPLIT AT (1); INSERT INTO t SELECT g, 0 FROM generate_series(1, %d) g"
                                 .formatted(rows));

@@ -12,9 +12,8 @@ import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.region.SplitConfig;
 import io.quorate.region.api.StorageEngine;
-import io.quorate.region.layout.LayoutConverter;
-import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.testing.MemoryEngine;
+import io.quorate.region.testing.OldLayout;
 import io.quorate.server.recovery.Recovery;
 import io.quorate.server.recovery.Survivor;
 import io.quorate.sim.SimRandom;
@@ -32,21 +31,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
-/// One seed: a cluster of version 3 is upgraded node by node under writers, and its stores convert their rows under faults.
-/// The conversion begins under 0.4.0, and each node that crashes comes back as this release.
+/// One seed: nodes crash under writers, and return with their rows in the layout of cluster version 3.
+/// Each converts them, and then replays its log and catches up.
 final class ConversionRun implements AutoCloseable {
     private static final NodeId RECOVERED = new NodeId(4);
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    /// The stores are held back in these rows, which follow the writers' and are too many for one step.
-    private static final String COLD = "w9/";
+    /// The last version without generations of history, which no store of the old layout has.
+    private static final VersionRange RELEASE = new VersionRange(5, 5);
 
     private static final List<String> COUNTERS =
             List.of(
@@ -59,15 +56,12 @@ final class ConversionRun implements AutoCloseable {
     private final SimRandom random;
     private final Engines engines = new Engines(new GarbageConfig(2_000, 1_000_000_000L));
     private final Cluster cluster;
-    private final Map<NodeId, StorageEngine> stores = new TreeMap<>();
+
     private final List<ModelledRows> tables = new ArrayList<>();
     private final List<Tasks.Task> writers = new ArrayList<>();
 
-    /// What has yet to happen while a store is half converted.
+    /// What has yet to happen .
     private final Set<String> missing = new TreeSet<>();
-
-    /// A store that has converted this key reports a backlog, which pauses its conversion.
-    private @Nullable ByteSlice pauseAt = ByteSlice.utf8("w0/");
 
     private boolean isWriting = true;
 
@@ -80,52 +74,34 @@ final class ConversionRun implements AutoCloseable {
                 new Cluster(
                         world,
                         Cluster.Switches.NONE,
-                        new Cluster.Layout(PlacementConfig.STANDARD, 1, splits, this::observed),
+                        new Cluster.Layout(
+                                PlacementConfig.STANDARD, 1, splits, (_, store) -> observed(store)),
                         engines::start);
         cluster.collectNoGarbage();
         cluster.sendSnapshotsBy(new SnapshotConfig(64 << 20, 2_000, 64 << 10, 64 << 20, 4, 60_000));
         cluster.mergeBy(_ -> (_, _, _) -> true);
-        cluster.startAs(new VersionRange(3, 3));
+        cluster.startAs(RELEASE);
         awaitOpen();
     }
 
-    void upgrade() {
+    void startWriters() {
         for (String prefix : List.of("w0/", "w1/", "w2/")) {
             ModelledRows table = fill(prefix, 1);
             writers.add(world.env().tasks().start(prefix, () -> write(table)));
         }
-        fill(COLD, 9);
-        for (NodeId node : Cluster.NODES) {
-            split();
-            world.runFor(Duration.ofMillis(random.between(200, 1_500)));
-            assertThat(stores.values()).noneMatch(store -> new VersionEngine(store).usesSections());
-            cluster.restartAs(node, new VersionRange(3, VersionRange.SUPPORTED.oldest()));
-            awaitOpen();
-        }
-        await(
-                "all stores begin",
-                () ->
-                        stores.values().stream()
-                                .allMatch(store -> new VersionEngine(store).usesSections()));
+        fill("w9/", 9);
     }
 
-    /// Goes on until everything has happened. A store finishes early if a snapshot replaces its last unconverted rows, so the
-    /// first node is never down for long.
+    /// Goes on until everything has happened.
     void disturb() {
         missing.addAll(COUNTERS);
         missing.addAll(
-                List.of(
-                        "split",
-                        "snapshot",
-                        "old read",
-                        "incremental export",
-                        "replica check",
-                        "kill among converted rows"));
+                List.of("split", "snapshot", "old read", "incremental export", "replica check"));
         Map<String, Long> before = new TreeMap<>();
         COUNTERS.forEach(name -> before.put(name, cluster.everCounted(name)));
         for (int round = 0; round < 4 || !missing.isEmpty(); round++) {
             assertThat(round).as("rounds without %s", missing).isLessThan(20);
-            pauseAt = round < 3 ? tables.get(round).anyKey() : ByteSlice.utf8(COLD);
+
             split();
             world.runFor(Duration.ofMillis(random.between(0, 4_000)));
             checkReplicas();
@@ -136,9 +112,6 @@ final class ConversionRun implements AutoCloseable {
                 }
             });
         }
-        await(
-                "a store is half converted",
-                () -> stores.values().stream().anyMatch(ConversionRun::isHalfConverted));
     }
 
     /// Loses two nodes, and starts a new cluster from the third one's files.
@@ -150,12 +123,8 @@ final class ConversionRun implements AutoCloseable {
             cluster.retire(node);
             world.machine(node).restart();
         }
-        stores.clear();
-        NodeId last =
-                Cluster.NODES.stream()
-                        .filter(node -> isHalfConverted(copyOf(node)))
-                        .toList()
-                        .getLast();
+        NodeId last = Cluster.NODES.getLast();
+        OldLayout.rewrite(new MemoryEngine(cluster.storageOf(last)));
         cluster.addSpare(RECOVERED);
         Env target = world.machine(RECOVERED).env();
         Survivor survivor =
@@ -179,13 +148,6 @@ final class ConversionRun implements AutoCloseable {
     }
 
     void finish() {
-        pauseAt = null;
-        await(
-                "all stores finish",
-                () ->
-                        stores.values().stream()
-                                .allMatch(store ->
-                                        new VersionEngine(store).unconvertedFrom() == null));
         stopWriters();
         checkRows();
         await("all replicas are compared", this::checkReplicas);
@@ -249,19 +211,16 @@ final class ConversionRun implements AutoCloseable {
     }
 
     private void crash(NodeId node) {
-        StorageEngine store = Objects.requireNonNull(stores.get(node));
-        if (isHalfConverted(store) && hasConverted(store, ByteSlice.utf8("w1/"))) {
-            missing.remove("kill among converted rows");
-        }
         if (random.chance(0.5)) {
             world.machine(node).kill();
         } else {
             world.machine(node).losePower();
         }
         // After a long absence the others have compacted their logs.
-        boolean isLong = missing.contains("snapshot") && !node.equals(Cluster.NODES.getFirst());
+        boolean isLong = missing.contains("snapshot");
         world.runFor(Duration.ofMillis(isLong ? 6_000 : random.between(0, 500)));
-        cluster.restartAs(node, VersionRange.SUPPORTED);
+        OldLayout.rewrite(new MemoryEngine(cluster.storageOf(node)));
+        cluster.restartAs(node, RELEASE);
         awaitOpen();
     }
 
@@ -274,17 +233,10 @@ final class ConversionRun implements AutoCloseable {
         return isComplete;
     }
 
-    private StorageEngine observed(Env env, StorageEngine store) {
-        stores.put(env.node(), store);
+    private StorageEngine observed(StorageEngine store) {
         InvocationHandler handler =
                 (_, method, arguments) -> {
-                    if (method.getName().equals("backlog")
-                            && pauseAt != null
-                            && hasConverted(store, pauseAt)
-                            && isCalledByConverter()) {
-                        return Double.MIN_VALUE;
-                    }
-                    if (method.getName().equals("bulkLoad") && isHalfConverted(store)) {
+                    if (method.getName().equals("bulkLoad")) {
                         missing.remove("snapshot");
                     }
                     return method.invoke(store, arguments);
@@ -294,24 +246,6 @@ final class ConversionRun implements AutoCloseable {
                         StorageEngine.class.getClassLoader(),
                         new Class<?>[] {StorageEngine.class},
                         handler);
-    }
-
-    /// A backlog that the whole store saw would also stop its merges.
-    private static boolean isCalledByConverter() {
-        return StackWalker.getInstance()
-                .walk(frames ->
-                        frames.anyMatch(frame ->
-                                frame.getClassName().equals(LayoutConverter.class.getName())));
-    }
-
-    private static boolean hasConverted(StorageEngine store, ByteSlice key) {
-        ByteSlice frontier = new VersionEngine(store).unconvertedFrom();
-        return frontier == null || frontier.compareTo(key) > 0;
-    }
-
-    private static boolean isHalfConverted(StorageEngine store) {
-        VersionEngine engine = new VersionEngine(store);
-        return engine.usesSections() && engine.unconvertedFrom() != null;
     }
 
     private void awaitOpen() {

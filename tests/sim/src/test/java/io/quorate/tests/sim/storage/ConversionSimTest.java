@@ -4,7 +4,7 @@ import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import org.junit.jupiter.api.Test;
 
-/// Rows of cluster version 3 move to the newest section. Odd seeds recover from a half-converted store.
+/// Rows of cluster version 3 move to the newest section. Odd seeds recover from a store in that layout.
 @Scaled
 final class ConversionSimTest {
     @Test
@@ -12,7 +12,7 @@ final class ConversionSimTest {
         new SeedRunner(2, 100)
                 .run(seed -> {
                     try (ConversionRun run = new ConversionRun(seed)) {
-                        run.upgrade();
+                        run.startWriters();
                         run.disturb();
                         if (seed % 2 == 1) {
                             run.recover();
