@@ -214,14 +214,15 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         Check.that(mode != TableLockMode.TIMED_SHARE, "a timed lock may be refused");
         // The change in the way may be waiting for the lock that the gateway took at its Parse.
         // A routine, which acts for its gateway, has no such lock.
-        if (isDelegate
-                && processId == ownProcessId
-                && ofTransaction.isEmpty()
-                && tag instanceof LockTag.Relation
-                && isContended(tag, mode)) {
+        boolean mayWait =
+                !(isDelegate
+                        && processId == ownProcessId
+                        && ofTransaction.isEmpty()
+                        && tag instanceof LockTag.Relation);
+        if (!acquire(tag, mode, scope, mayWait ? Claim.State.WAITING : Claim.State.TRYING)
+                && !mayWait) {
             throw Restart.NEEDS_GATEWAY.error();
         }
-        acquire(tag, mode, scope, Claim.State.WAITING);
     }
 
     /// Takes ALTER on several relations for the transaction, as [#lockAll] does.
