@@ -280,8 +280,8 @@ class UncachedReadsTest {
 
     /// Returns whether a read of cancelled work has to wait, and so fails.
     private static boolean waits(Runnable read) {
-        return catchThrowable(read::run) instanceof Throwable thrown
-                && Cancellation.isCauseOf(thrown);
+        Throwable thrown = catchThrowable(read::run);
+        return thrown != null && Cancellation.isCauseOf(thrown);
     }
 
     @Test

@@ -96,7 +96,7 @@ public final class Cluster {
     private int tickMillis = 50;
     private int segmentBytes = 64 << 10;
     private UnaryOperator<Env> envs = UnaryOperator.identity();
-    private Function<Env, @Nullable SimulatedDisk> disks = _ -> null;
+    private Function<Env, ? extends @Nullable SimulatedDisk> disks = _ -> null;
 
     /// The map that each node begins with; a spare machine has none until it is admitted.
     private final Map<NodeId, ClusterMap> firstMaps = new TreeMap<>();
@@ -196,7 +196,7 @@ public final class Cluster {
 
     /// Gives the engine of each life of each node a disk, whose reads wait. To be called before the world runs.
     public void readFrom(Function<Env, SimulatedDisk> diskOfNode) {
-        disks = diskOfNode::apply;
+        disks = diskOfNode;
     }
 
     /// Starts nodes without planted faults.
