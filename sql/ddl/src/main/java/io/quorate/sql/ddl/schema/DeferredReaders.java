@@ -30,7 +30,6 @@ import java.util.TreeSet;
 /// Nor may the request write to any other table that the migration has read since it passed the
 /// request. In PostgreSQL that read would have seen the write, so the migration
 /// [keeps out the writers][#tryKeepScannedRows] of those tables during the wait.
-
 public final class DeferredReaders {
     /// The lock during the wait that keeps out only other schema changes.
     static final TableLockMode ADMITS_WRITES = TableLockMode.SHARE_UPDATE_EXCLUSIVE;
@@ -123,7 +122,6 @@ public final class DeferredReaders {
     ///
     /// A relation that also has a reader whose reads stay valid admits no writes. That reader could
     /// write there and then deadlock at the next table, whereas it commits if it comes second.
-
     Map<LockTag, TableLockMode> locksToKeep(Collection<Long> outdated) {
         Map<Long, List<Integer>> passed = locks.deferredReaders();
         Set<Integer> readers = new HashSet<>();
