@@ -24,6 +24,9 @@ public final class Turns {
     /// Before that nobody looks whether who has a seat still needs it.
     private static final long LOOK_NANOS = 1_000_000;
 
+    /// A turn that lasts this long is probably blocked in native code, such as a read of a stalled disk.
+    private static final long BLOCKED_NANOS = 50_000_000;
+
     /// Who wanted to look out so often while nobody else did is alone.
     private static final int TIMES_ALONE = 32;
 
@@ -43,26 +46,34 @@ public final class Turns {
 
     private final @Nullable Scheduler scheduler;
 
+    /// A thread loses its seat after a turn of this length.
+    private final long turnNanosMax;
+
     /// Who looked out last.
     private volatile @Nullable Thread lookout;
 
     /// How often nobody else wanted to since. Of no weight: some may be lost.
     private int timesAlone;
 
-    private record Seat(Thread holder, long sinceNanos) {
+    /// @param hasBegun false while the holder has yet to wake up, which may take long under load
+    private record Seat(Thread holder, long sinceNanos, boolean hasBegun) {
         /// Who waits for something, or has ended, gives no notice of it.
-        boolean isLeft() {
-            return System.nanoTime() - sinceNanos >= LOOK_NANOS
-                    && holder.getState() != Thread.State.RUNNABLE;
+        boolean isLeft(long turnNanosMax) {
+            long nanos = System.nanoTime() - sinceNanos;
+            return (hasBegun && nanos >= turnNanosMax)
+                    || (nanos >= LOOK_NANOS && holder.getState() != Thread.State.RUNNABLE);
         }
     }
 
+    /// A runnable thread keeps its seat however long its turn takes.
     public Turns(int seatCount) {
-        this(seatCount, true, null);
+        this(seatCount, true, null, Long.MAX_VALUE);
     }
 
-    private Turns(int seatCount, boolean mayLookOut, @Nullable Scheduler scheduler) {
+    private Turns(
+            int seatCount, boolean mayLookOut, @Nullable Scheduler scheduler, long turnNanosMax) {
         this.scheduler = scheduler;
+        this.turnNanosMax = turnNanosMax;
         seats = new @Nullable Seat[seatCount];
         this.mayLookOut = mayLookOut;
     }
@@ -71,7 +82,7 @@ public final class Turns {
     public static Turns ofThisProcess() {
         int processors = Runtime.getRuntime().availableProcessors();
         int carriers = Integer.getInteger(CARRIERS, processors);
-        return new Turns(Math.max(1, carriers / 2), processors > 1, null);
+        return new Turns(Math.max(1, carriers / 2), processors > 1, null, BLOCKED_NANOS);
     }
 
     /// As [#ofThisProcess], with a [Scheduler] where the JVM allows one.
@@ -82,7 +93,7 @@ public final class Turns {
         // A thread that spins would keep its carrier from polling for what it waits for.
         return scheduler == null
                 ? ofThisProcess()
-                : new Turns(Math.max(1, carriers / 2), false, scheduler);
+                : new Turns(Math.max(1, carriers / 2), false, scheduler, BLOCKED_NANOS);
     }
 
     /// Null where the JVM schedules virtual threads.
@@ -199,7 +210,7 @@ public final class Turns {
             if (seat < 0) {
                 return 1 + line.indexOf(self);
             }
-            seats[seat] = new Seat(self, System.nanoTime());
+            seats[seat] = new Seat(self, System.nanoTime(), true);
             return 0;
         } finally {
             lock.unlock();
@@ -223,7 +234,7 @@ public final class Turns {
         }
         for (int i = 0; i < seats.length; i++) {
             Seat seat = seats[i];
-            if (seat != null && seat.isLeft()) {
+            if (seat != null && seat.isLeft(turnNanosMax)) {
                 seats[i] = null;
             }
         }
@@ -235,10 +246,10 @@ public final class Turns {
             boolean isBulkReady = !waitingBulk.isEmpty();
             if (isBulkReady && (waiting.isEmpty() || bulkOvertaken >= BULK_OVERTAKEN_MAX)) {
                 bulkOvertaken = 0;
-                seat(i, new Seat(waitingBulk.removeFirst(), now));
+                seat(i, new Seat(waitingBulk.removeFirst(), now, false));
             } else if (!waiting.isEmpty()) {
                 bulkOvertaken += isBulkReady ? 1 : 0;
-                seat(i, new Seat(waiting.removeFirst(), now));
+                seat(i, new Seat(waiting.removeFirst(), now, false));
             } else {
                 return;
             }

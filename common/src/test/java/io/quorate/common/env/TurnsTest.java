@@ -102,6 +102,30 @@ final class TurnsTest {
         assertThat(awaited.getCount()).isZero();
     }
 
+    /// A thread that waits for the disk in native code is runnable, as these spinning ones are.
+    @Test
+    void threadsThatNeverEndTheirTurnsLoseTheirSeats() throws InterruptedException {
+        Turns turns = Turns.ofThisProcess();
+        int moreThanSeats = 1 + Runtime.getRuntime().availableProcessors();
+        CountDownLatch seated = new CountDownLatch(moreThanSeats);
+        List<Thread> threads = new ArrayList<>();
+        for (int i = 0; i < moreThanSeats; i++) {
+            Runnable blocked =
+                    () -> {
+                        turns.next();
+                        seated.countDown();
+                        while (seated.getCount() > 0) {
+                            Thread.onSpinWait();
+                        }
+                    };
+            threads.add(Thread.ofPlatform().daemon().start(blocked));
+        }
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        assertThat(seated.getCount()).isZero();
+    }
+
     /// Each of several pairs wakes its other half, at the moment at which that is about to park.
     @Test
     void noWakingUpIsLost() {
