@@ -54,15 +54,18 @@ final class OracleChannel {
 
     /// Never a NotLeader or TryAgain. Throws CANNOT_CONNECT_NOW after ten seconds without a leader, plus [Slack].
     TsoReply ask(TsoRequest request) {
-        return ask(request, Integer.MAX_VALUE);
+        return ask(request, 0, Integer.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /// As [#ask(TsoRequest)], but also gives up after this many attempts.
-    TsoReply ask(TsoRequest request, int attemptsMax) {
+    /// As [#ask(TsoRequest)], but also gives up after this many attempts, or at the first failure
+    /// after `nanosMax` that names no leader.
+    ///
+    /// @param failedBefore how many such calls have failed in a row, so that they begin at different nodes
+    TsoReply ask(TsoRequest request, int failedBefore, int attemptsMax, long nanosMax) {
         Backoff backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS, PATIENCE_NANOS);
         @Nullable NodeId hint = null;
         for (int attempt = 0; true; attempt++) {
-            NodeId target = target(hint, attempt);
+            NodeId target = target(hint, failedBefore + attempt);
             hint = null;
             String why;
             switch (askNode(target, request)) {
@@ -80,7 +83,9 @@ final class OracleChannel {
                 }
             }
             Cancellation.check();
-            if (backoff.hasTimedOut() || attempt + 1 >= attemptsMax) {
+            if (backoff.hasTimedOut()
+                    || attempt + 1 >= attemptsMax
+                    || (hint == null && backoff.spentNanos() >= nanosMax)) {
                 throw new QuorateException(
                                 ErrorCode.CANNOT_CONNECT_NOW,
                                 "the timestamp oracle cannot be reached from node " + env.node())

@@ -16,6 +16,7 @@ import io.quorate.tso.internal.OracleContact;
 import io.quorate.tso.oracle.LeaseGrace;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ final class OracleClient implements TimestampOracle, OracleContact {
     /// rounds that each took the whole timeout would double it.
     private static final int ROUND_ATTEMPTS_MAX = 8;
 
+    /// Ends a round whose attempts each wait for their timeout.
+    private static final long ROUND_NANOS_MAX = 1_000_000_000L;
+
     private final Env env;
     private final OracleChannel channel;
     private final LeaseGrace grace;
@@ -39,6 +43,9 @@ final class OracleClient implements TimestampOracle, OracleContact {
 
     /// The greatest value this node was given or told of, without the spares that are left.
     private final AtomicLong last = new AtomicLong();
+
+    /// The rounds that have failed since the last answer.
+    private final AtomicInteger failedRounds = new AtomicInteger();
 
     OracleClient(Env env, OracleChannel channel) {
         this.rounds = new SharedRounds<>(env, CALLERS_MAX, this::drawWithSpares);
@@ -153,9 +160,18 @@ final class OracleClient implements TimestampOracle, OracleContact {
         long before = last.get();
         TsoReply reply;
         try {
-            reply = channel.ask(new TsoRequest.GetTimestamps(count), ROUND_ATTEMPTS_MAX);
+            reply =
+                    channel.ask(
+                            new TsoRequest.GetTimestamps(count),
+                            failedRounds.get(),
+                            ROUND_ATTEMPTS_MAX,
+                            ROUND_NANOS_MAX);
         } catch (QuorateException error) {
+            failedRounds.incrementAndGet();
             return new Drawn.Failed(error);
+        }
+        if (failedRounds.get() != 0) {
+            failedRounds.set(0);
         }
         Check.that(reply instanceof TsoReply.Timestamps, "asked for timestamps, told %s", reply);
         TsoReply.Timestamps range = (TsoReply.Timestamps) reply;
