@@ -58,8 +58,6 @@ public final class HistoryExpiry {
         env = context.env();
         store = context.data();
         engine = context.engine();
-        env.metrics()
-                .gauge("quorate_region_history_bytes", () -> isStopped ? 0 : engine.historyBytes());
     }
 
     /// Starts a thread of its own, which is within RocksDB most of the time.
