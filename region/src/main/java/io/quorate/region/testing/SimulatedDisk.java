@@ -80,8 +80,11 @@ public final class SimulatedDisk {
         Cancellation.ignore(() -> read(family, List.of(key)));
     }
 
-    /// Waits for the keys that are not cached.
+    /// Waits for the keys that are not cached. A test that looks from outside the world waits for nothing.
     void read(Family family, List<ByteSlice> keys) {
+        if (!Thread.currentThread().isVirtual()) {
+            return;
+        }
         BlockCounter counter = Trace.current().blocks();
         List<Block> misses = new ArrayList<>();
         for (ByteSlice key : keys) {

@@ -25,6 +25,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,6 +76,12 @@ final class MonitoringTest {
                 "ALTER ROLE quorate PASSWORD 'secret'");
         second = cluster.connect(1, "quorate", "secret");
         superuser = logIn("quorate", "secret");
+        // A node that has just started is ready only once its replicas have caught up.
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (cluster.get("/health/ready").status() != 200) {
+            assertThat(deadline - System.nanoTime()).as("the node gets ready").isPositive();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+        }
     }
 
     @AfterAll
