@@ -26,9 +26,13 @@ public final class LoggedWrites {
     /// The most bytes that one entry gains, or that the leader reads for it. Replicas read the rest.
     private static final long CARRIED_BYTES_MAX = 16 << 20;
 
+    /// A commit of more values than this is a page of a large transaction, whatever its priority.
+    private static final int REPEATED_VALUES_MAX = 256;
+
     private final MvccReader reader;
     private final VersionSnapshot snapshot;
     private final boolean carriesLongValues;
+    private final boolean isBulk;
     private final EngineBatch writes = new EngineBatch();
     private final List<@Nullable ByteSlice> replaced = new ArrayList<>();
     private long carriedBytes;
@@ -39,6 +43,7 @@ public final class LoggedWrites {
         this.reader = reader;
         this.carriesLongValues = carriesLongValues;
         snapshot = reader.snapshot();
+        isBulk = Priority.current().isBulk() || hasManyValues(command);
         for (Write write : command.writes()) {
             Cancellation.step();
             ByteSlice record = write.value();
@@ -58,6 +63,19 @@ public final class LoggedWrites {
     /// Returns the replaced versions by position, as [io.quorate.region.layout.KeyedWrites] takes them.
     public List<@Nullable ByteSlice> replaced() {
         return replaced;
+    }
+
+    private static boolean hasManyValues(EngineBatch command) {
+        return command.writes().size() > REPEATED_VALUES_MAX
+                && command.writes().stream().filter(LoggedWrites::refersToValue).count()
+                        > REPEATED_VALUES_MAX;
+    }
+
+    private static boolean refersToValue(Write write) {
+        ByteSlice record = write.value();
+        return write.family() == Family.WRITE
+                && record != null
+                && WriteRecord.refersToValue(record);
     }
 
     private void add(Write write, @Nullable ByteSlice before) {
@@ -82,7 +100,7 @@ public final class LoggedWrites {
             return ShortValue.mayBeInEitherPlace(ofEntry) ? bytes : record.keptApart().encode();
         }
         // Repeating the values of a load would double its log.
-        if (Priority.current().isBulk() || isFull()) {
+        if (isBulk || isFull()) {
             return bytes;
         }
         ByteSlice value = read(VersionKey.userKey(versionKey), record);

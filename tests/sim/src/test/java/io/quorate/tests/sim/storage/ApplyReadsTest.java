@@ -72,6 +72,22 @@ class ApplyReadsTest {
                 .containsExactly(new Object[] {1L, (long) rowBytes});
     }
 
+    /// The page of the primary key commits at foreground priority.
+    @Test
+    void aLargeTransactionLogsEachValueOnce() {
+        Connection client = stores.connect(1);
+        String table = wideRows(stores, client, 1_500, false);
+        stores.run(client, "DELETE FROM " + table);
+        stores.settle();
+        String logBytes = "quorate_raftstore_log_written_bytes_total";
+        long before = stores.counted(logBytes);
+
+        stores.run(client, insertWide(table, 8_000, 1_500));
+        stores.settle();
+
+        assertThat((stores.counted(logBytes) - before) / (3.0 * 1_500 * 8_000)).isBetween(1.0, 1.2);
+    }
+
     /// The log must not give a node of 0.6.0 a long version, whose copy in DEFAULT it would never delete.
     @Test
     void eachStoreReadsALongVersionItselfAtClusterVersionSix(@TempDir Path directory) {
