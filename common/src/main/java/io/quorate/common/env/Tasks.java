@@ -64,6 +64,15 @@ public interface Tasks {
     /// does so for many milliseconds calls this now and then, or others wait as long.
     void letOthersRun();
 
+    /// Offers a platform thread's processor to the operating system's other threads. Does nothing on a
+    /// virtual thread, and so nothing in a simulation.
+    @SuppressWarnings("ThreadPriorityCheck") // Only speed depends on it.
+    default void yieldProcessor() {
+        if (!Thread.currentThread().isVirtual()) {
+            Thread.yield();
+        }
+    }
+
     /// Makes room on the stack for a deep recursion. A virtual thread that gives up its carrier moves
     /// its frames to the heap, from where they come back only as its calls return. The stack of a
     /// platform thread stays as it is.

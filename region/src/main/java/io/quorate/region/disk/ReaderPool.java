@@ -17,6 +17,10 @@ final class ReaderPool {
     private static final int BULK_THREADS_MAX = THREADS_MAX / 4;
     private static final long KEEP_ALIVE_NANOS = 5_000_000_000L;
 
+    /// A thread yields this often before it parks. On a busy machine the carriers then run first, and
+    /// the next job mostly arrives without a wake-up.
+    private static final int YIELDS_MAX = 3;
+
     private final Env env;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -100,6 +104,9 @@ final class ReaderPool {
             idle.push(self);
         } finally {
             lock.unlock();
+        }
+        for (int i = 0; i < YIELDS_MAX && self.job == null; i++) {
+            env.tasks().yieldProcessor();
         }
         long deadline = env.clock().nanos() + keepAliveNanos;
         for (long left = keepAliveNanos; self.job == null; left = deadline - env.clock().nanos()) {
