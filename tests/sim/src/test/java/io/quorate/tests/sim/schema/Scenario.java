@@ -39,7 +39,7 @@ public final class Scenario implements AutoCloseable {
     }
 
     /// Leaves garbage collection to the engines, which follow `history_retention`. To be called before the first connection.
-    void followHistoryRetention() {
+    public void followHistoryRetention() {
         cluster.collectNoGarbage();
     }
 

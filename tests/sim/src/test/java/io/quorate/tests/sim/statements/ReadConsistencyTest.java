@@ -15,8 +15,15 @@ class ReadConsistencyTest {
     private static final String LAG = "SELECT quorate_read_lag() BETWEEN '1 ms' AND '%s'";
 
     private final Scenario cluster = new Scenario();
-    private final Scenario.Connection writer = cluster.connect(1);
-    private final Scenario.Connection reader = cluster.connect(3);
+    private final Scenario.Connection writer;
+    private final Scenario.Connection reader;
+
+    ReadConsistencyTest() {
+        // The simulation's own collector keeps less history than a stale snapshot is old.
+        cluster.followHistoryRetention();
+        writer = cluster.connect(1);
+        reader = cluster.connect(3);
+    }
 
     @BeforeEach
     void createTable() {
