@@ -33,7 +33,7 @@ final class ReaderPool {
 
     private record Job(Runnable body, boolean isBulk) {}
 
-    /// An idle thread. Whoever takes it off the stack gives it a job, under the lock.
+    /// An idle thread. `submit` takes it off the stack and gives it a job, under the lock.
     private static final class Sleeper {
         private final Thread thread = Thread.currentThread();
         private volatile @Nullable Job job;
