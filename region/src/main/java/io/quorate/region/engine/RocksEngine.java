@@ -95,6 +95,8 @@ public final class RocksEngine implements StorageEngine {
     /// How many were flushed since the last [#tidy()]. An ingested file of locks counts as many.
     private final AtomicLong removedLocks = new AtomicLong();
 
+    private final SharedFlush sharedFlush = new SharedFlush(this::flushNow);
+
     /// Snapshots that are closed and as good as new ones.
     private final AtomicReferenceArray<@Nullable RocksSnapshot> idle =
             new AtomicReferenceArray<>(IDLE_MAX);
@@ -594,6 +596,10 @@ public final class RocksEngine implements StorageEngine {
 
     @Override
     public void flush() {
+        sharedFlush.await();
+    }
+
+    private void flushNow() {
         enter();
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
             removedLocks.addAndGet(
