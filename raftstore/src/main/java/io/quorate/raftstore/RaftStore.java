@@ -22,7 +22,9 @@ import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.api.StateMachine;
+import io.quorate.raftstore.compaction.LogRoom;
 import io.quorate.raftstore.driver.Applier;
+import io.quorate.raftstore.driver.CatchUp;
 import io.quorate.raftstore.driver.LogWriter;
 import io.quorate.raftstore.driver.LoopEvent;
 import io.quorate.raftstore.driver.Opening;
@@ -81,14 +83,12 @@ public final class RaftStore implements Closeable {
     private static final int LIFE_CHANCE_BITS = 20;
     private static final long PROGRESS_TIMEOUT_NANOS = 1_000_000_000L;
 
-    /// How large the log may grow for members that are long away. Its index takes heap, so it is sized like the entry cache.
-    private static final int LOG_BYTES_PER_CACHE_BYTE = 32;
-
     private final Env env;
     private final RegionPlacement regionPlacement = new RegionPlacement();
     private final RaftStoreConfig config;
     private final RaftLog log;
     private final DiskReserve reserve;
+    private final LogRoom logRoom;
     private final HealthMonitor monitor;
     private final LogWriter writer;
     private final StoreThreads threads;
@@ -127,6 +127,8 @@ public final class RaftStore implements Closeable {
                                     config.faults().skipLogSync()));
             components.onStop(this::closeLog);
             this.reserve = new DiskReserve(env, log::isFull, log::writtenBytes, this::roomChanged);
+            this.logRoom = new LogRoom(env.disk(), log::bytes, config.entryCacheBytesMax());
+            env.metrics().gauge("quorate_raftstore_log_index_bytes", logRoom::indexBytes);
             this.files = new SnapshotFiles(env.disk());
             cleanSnapshots();
             this.snapshotRate = config.snapshots()::bytesPerSecond;
@@ -147,9 +149,8 @@ public final class RaftStore implements Closeable {
                             livenessLoop.liveness(),
                             config.snapshots(),
                             snapshots,
-                            () ->
-                                    log.bytes() / LOG_BYTES_PER_CACHE_BYTE
-                                            <= config.entryCacheBytesMax(),
+                            logRoom,
+                            new CatchUp(env, config.entryCacheBytesMax()),
                             files,
                             reserve,
                             (long) config.tickMillis() * RaftLoop.TICKS_PER_LOOK_AT_LOG,
@@ -159,6 +160,7 @@ public final class RaftStore implements Closeable {
                     new LogWriter(
                             env,
                             log,
+                            logRoom,
                             config.writeBytesMax(),
                             group -> post(group, new LoopEvent.HoldsUpLog(group)));
             this.threads = new StoreThreads(env, config.driver(), writer, files, this::forget);
@@ -310,9 +312,16 @@ public final class RaftStore implements Closeable {
 
     /// Tells `joiner` of groups that leaders keep sending messages of and that are not open here:
     /// because this node was made a member. Every group that this node had must be open by now.
+    ///
+    /// A group that never was here waits while this node applies entries that it missed. One of those may make the group, which
+    /// then needs no snapshot.
     public void onUnknownGroup(Joiner joiner) {
         note(log.metAll());
-        unknown.tell(joiner::invited);
+        unknown.tell(group -> {
+            if (hasTraceOf(group) || !around.catchUp().isReplaying()) {
+                joiner.invited(group);
+            }
+        });
     }
 
     /// Tells `joiner` of groups that are not open here and keep asking for this node's vote. Only [#joinFresh] helps them.
@@ -496,6 +505,11 @@ public final class RaftStore implements Closeable {
     /// arrive. Before [#place].
     public void reportStatements(LongSupplier count) {
         statements = count;
+    }
+
+    /// Sets how much heap the index of the log may take for members that are away. Not a stable API.
+    public void limitLogIndex(long bytes) {
+        logRoom.limitIndex(bytes);
     }
 
     /// Replaces [SnapshotConfig#bytesPerSecond] by a positive rate that may change.

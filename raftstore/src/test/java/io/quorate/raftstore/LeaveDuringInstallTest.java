@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LeaveDuringInstallTest {
     private static final GroupId GROUP = new GroupId(2);
 
-    /// The log is kept for a silent member for three seconds.
+    /// The log is kept for a silent member for 18 seconds.
     private static final RaftStoreConfig CONFIG =
             RaftStoreConfig.standard(7)
                     .withSnapshots(new SnapshotConfig(64 << 20, 3_000, 4_000, 1 << 20, 2, 3_000));
@@ -52,7 +52,7 @@ class LeaveDuringInstallTest {
                     };
             stores.machine(3).kill();
             stores.commit(GROUP, 100);
-            stores.world.runFor(Duration.ofSeconds(10));
+            stores.world.runFor(Duration.ofSeconds(30));
             stores.machine(3).restart();
             assertThat(stores.world.runUntil(begun::isDone, Duration.ofSeconds(10))).isTrue();
 

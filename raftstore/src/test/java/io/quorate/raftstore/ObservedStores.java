@@ -36,6 +36,15 @@ final class ObservedStores implements AutoCloseable {
     record Sent(GroupId group, Message message, Priority priority) {}
 
     ObservedStores(RaftStoreConfig config, int nodes, List<GroupId> groups) {
+        this(nodes, groups, config.withSegments(4 << 20, 256 << 10));
+    }
+
+    /// Starts stores whose log segments have the size that `config` gives.
+    static ObservedStores withOwnSegments(RaftStoreConfig config, int nodes, List<GroupId> groups) {
+        return new ObservedStores(nodes, groups, config);
+    }
+
+    private ObservedStores(int nodes, List<GroupId> groups, RaftStoreConfig config) {
         world.network().quality(new LinkQuality(200_000, 200_000, 0, 0, 0, 0));
         List<NodeId> voters = IntStream.rangeClosed(1, nodes).mapToObj(NodeId::new).toList();
         for (NodeId node : voters) {
@@ -47,7 +56,7 @@ final class ObservedStores implements AutoCloseable {
                                                 env,
                                                 new Tap(env.network(), sent),
                                                 env::clusterVersion),
-                                        config.withSegments(4 << 20, 256 << 10));
+                                        config);
                         stores.put(node.value(), store);
                         groups.forEach(
                                 group -> store.open(group, voters, state(node.value(), group)));

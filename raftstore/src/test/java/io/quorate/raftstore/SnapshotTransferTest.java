@@ -124,7 +124,7 @@ class SnapshotTransferTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 12, false", "100, 30, true", "2000000, 12, true"})
+    @CsvSource({"100, 12, false", "100, 30, false", "2000000, 12, false", "2000000, 30, true"})
     void theLogIsKeptLongerWhileItIsCheaperThanASnapshot(
             int missedBytes, int seconds, boolean needsSnapshot) {
         GroupId group = GROUPS.getFirst();
@@ -166,7 +166,7 @@ class SnapshotTransferTest {
         for (int bytes = 0; bytes < GROUP_BYTES; bytes += PIECE_BYTES) {
             groups.forEach(group -> stores.commit(group, PIECE_BYTES));
         }
-        stores.world.runFor(Duration.ofSeconds(10));
+        stores.world.runFor(Duration.ofSeconds(25));
         stores.machine(3).restart();
     }
 

@@ -88,6 +88,11 @@ public final class HeapBudget {
         return heapBytes / 16;
     }
 
+    /// What the indexes of the Raft logs may take for nodes that are away.
+    public long logIndexBytesMax() {
+        return heapBytes / 8;
+    }
+
     public long planCacheBytesMax() {
         return heapBytes / 32;
     }

@@ -174,6 +174,7 @@ public final class QuorateNode implements AutoCloseable {
                                             Runtime.getRuntime().availableProcessors()
                                                     / heap.nodes()));
             components.onStop(raft::close);
+            raft.limitLogIndex(heap.budget().logIndexBytesMax() / heap.nodes());
             tso = new TsoNode(env, raft, founding.firstVoters(), directory, admission.guard());
             components.onStop(tso::stop);
             registry = tso.registry();

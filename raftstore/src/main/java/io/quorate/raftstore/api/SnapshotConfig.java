@@ -5,9 +5,9 @@ import io.quorate.common.check.Check;
 /// When a lagging replica is given a snapshot instead of the log, and how one travels.
 ///
 /// @param logBytesKept of one group's log that much is kept for replicas that lag, and 16 times as much for one that
-///     catches up from a snapshot
-/// @param logMillisKept a replica that is silent, or takes no entries, for longer has nothing kept for it. A silent one
-///     gets six times as long while the log is much smaller than a snapshot
+///     catches up from a snapshot. While the store has room, a log that is much smaller than a snapshot is kept whole
+/// @param logMillisKept a replica that is silent, or takes no entries, for longer has nothing kept for it. While the store has
+///     room, a silent one gets six times as long, and any time if the log is much smaller than a snapshot
 /// @param chunkBytes about how much is sent at a time
 /// @param bytesPerSecond of all snapshots that a store sends, before compression
 /// @param transfersMax snapshots that a store sends, and as many that it receives, at one time

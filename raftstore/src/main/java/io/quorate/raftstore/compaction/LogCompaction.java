@@ -8,6 +8,7 @@ import io.quorate.raftstore.log.LogBatch;
 import io.quorate.raftstore.raft.PeerStatus;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /// How the log of one replica gets shorter: what the state machine holds durably, and no member needs
 /// any more, leaves it. Owned by the loop.
@@ -39,17 +40,19 @@ public final class LogCompaction {
         FLUSH
     }
 
-    /// @param isWorthKeeping whether the log is kept longer for a silent member
+    /// @param hasRoom whether the store can afford a long log of this group
+    /// @param stateBytes the size of the group's state; 0 if it is unknown
     public LogCompaction(
             GroupId group,
             GroupLog log,
             SnapshotConfig config,
             long lookMillis,
-            BooleanSupplier isWorthKeeping) {
+            BooleanSupplier hasRoom,
+            LongSupplier stateBytes) {
         this.group = group;
         this.log = log;
         this.config = config;
-        this.retention = new LogRetention(config, lookMillis, isWorthKeeping);
+        this.retention = new LogRetention(config, lookMillis, hasRoom, stateBytes);
     }
 
     /// A byte of the log is written twice and compacted, and one of a snapshot is ingested. A small snapshot costs too little
@@ -80,7 +83,7 @@ public final class LogCompaction {
             looksForFlush = 0;
         }
         durableIndex = durable;
-        long unneeded = Math.min(durable, retention.unneededIndex());
+        long unneeded = Math.min(durable, retention.droppableIndex());
         if (unneeded >= log.firstIndex()) {
             log.compacted(unneeded, log.term(unneeded));
             toWrite = unneeded;
@@ -96,10 +99,12 @@ public final class LogCompaction {
     ///
     /// @param peers what the leader knows of the members; empty on others
     public Need look(List<PeerStatus> peers, boolean installing, long appliedIndex) {
-        if (!peers.isEmpty()) {
+        if (peers.isEmpty()) {
+            retention.lookAsFollower(log);
+        } else {
             retention.look(peers, log);
         }
-        long kept = Math.min(retention.unneededIndex(), appliedIndex);
+        long kept = Math.min(retention.droppableIndex(), appliedIndex);
         if (installing || kept < log.firstIndex()) {
             looksForFlush = 0;
             return Need.NOTHING;

@@ -404,6 +404,7 @@ public final class Applier {
                 results.size(),
                 entries.size());
         replica.appliedTo(entries.getLast().index());
+        replica.catchUp().taken(entries);
         int place = 0;
         for (@Nullable Promise<ProposeResult> promise : task.promises()) {
             if (promise != null) {

@@ -1,5 +1,6 @@
 package io.quorate.raftstore.driver;
 
+import io.quorate.raftstore.compaction.LogRoom;
 import io.quorate.raftstore.log.EntriesItem;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.raft.message.Entry;
@@ -15,13 +16,15 @@ final class LogMoving {
 
     private final Replica replica;
     private final GroupLog log;
+    private final LogRoom room;
 
     /// With entries, or the beginning of a snapshot, and not durable yet.
     private int writesUnderWay;
 
     private boolean wanted;
 
-    LogMoving(Replica replica, GroupLog log) {
+    LogMoving(Replica replica, GroupLog log, LogRoom room) {
+        this.room = room;
         this.replica = replica;
         this.log = log;
     }
@@ -44,7 +47,7 @@ final class LogMoving {
     /// Writes all entries again if that is wanted, and nothing is under way that they would undo: what is
     /// written takes the place of everything from its first entry on.
     void write(WriteTask task) {
-        if (!wanted || writesUnderWay > 0) {
+        if (!wanted || writesUnderWay > 0 || !room.isMostlyGarbage()) {
             return;
         }
         wanted = isSmall() && log.lastIndex() >= log.firstIndex();

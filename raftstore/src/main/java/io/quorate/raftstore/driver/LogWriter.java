@@ -4,6 +4,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Tasks;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.compaction.LogRoom;
 import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.log.EntriesItem;
 import io.quorate.raftstore.log.LogBatch;
@@ -46,6 +47,7 @@ public final class LogWriter {
 
     private final Env env;
     private final RaftLog log;
+    private final LogRoom room;
     private final long writeBytesMax;
 
     /// Told of groups whose old entries hold up the log.
@@ -89,7 +91,9 @@ public final class LogWriter {
         record Stop() implements Request {}
     }
 
-    public LogWriter(Env env, RaftLog log, long writeBytesMax, Consumer<GroupId> heldUpBy) {
+    public LogWriter(
+            Env env, RaftLog log, LogRoom room, long writeBytesMax, Consumer<GroupId> heldUpBy) {
+        this.room = room;
         this.heldUpBy = heldUpBy;
         this.env = env;
         this.log = log;
@@ -240,6 +244,7 @@ public final class LogWriter {
     private void releaseSpace() {
         if (env.clock().nanos() - lastReleaseNanos >= RELEASE_NANOS) {
             log.releaseSpace();
+            room.measure();
             lastReleaseNanos = env.clock().nanos();
         }
     }
@@ -285,7 +290,11 @@ public final class LogWriter {
             }
         }
         tidyUp();
-        log.holdingUp().forEach(heldUpBy);
+        List<GroupId> holders = log.holdingUp();
+        if (!holders.isEmpty()) {
+            room.measure();
+            holders.forEach(heldUpBy);
+        }
     }
 
     private void noteSync(List<WriteTask> tasks, long durationNanos) {

@@ -95,6 +95,9 @@ public sealed interface LoopEvent {
     /// Old entries of the group keep much of the log from being let go.
     record HoldsUpLog(GroupId group) implements LoopEvent {}
 
+    /// The replica may read old entries for its members; see [CatchUp].
+    record CatchUpTurn(Replica replica) implements LoopEvent {}
+
     /// The state machine's data is gone.
     record MachineDestroyed(Replica replica) implements LoopEvent {}
 

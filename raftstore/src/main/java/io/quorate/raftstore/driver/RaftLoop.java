@@ -265,6 +265,8 @@ public final class RaftLoop {
                     deliver(replica, Replica::dropIfUnwanted);
             case LoopEvent.NewcomerHeard heard ->
                     deliver(replicas.get(heard.group()), to -> to.heardNewcomer(heard.from()));
+            case LoopEvent.CatchUpTurn(Replica replica) ->
+                    deliver(replica, to -> to.catchUp().beginTurn());
             case LoopEvent.HoldsUpLog(GroupId group) ->
                     deliver(replicas.get(group), Replica::holdsUpLog);
             case LoopEvent.MachineDestroyed of -> {
@@ -470,6 +472,7 @@ public final class RaftLoop {
                             LoopEvent.DropAsked _,
                             LoopEvent.DropIfUnwantedAsked _,
                             LoopEvent.NewcomerHeard _,
+                            LoopEvent.CatchUpTurn _,
                             LoopEvent.HoldsUpLog _,
                             LoopEvent.MachineDestroyed _,
                             LoopEvent.SupportChanged _,

@@ -15,6 +15,7 @@ import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.raftstore.compaction.LogCompaction;
+import io.quorate.raftstore.compaction.LogRoom;
 import io.quorate.raftstore.driver.ReplicaState.Installing;
 import io.quorate.raftstore.driver.ReplicaState.Leaving;
 import io.quorate.raftstore.driver.ReplicaState.Leaving.Step;
@@ -44,7 +45,6 @@ import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +81,8 @@ public final class Replica implements Comparable<Replica> {
     private final ReplicaMembers membership;
     private final LogCompaction compaction;
     private final LogMoving moving;
+    private final LogRoom.Share logShare;
+    private final ReplicaCatchUp catchUp;
     private final BulkTraffic bulk = new BulkTraffic();
     private final ReplicaWrites writes;
     private final Joining joining;
@@ -121,7 +123,8 @@ public final class Replica implements Comparable<Replica> {
             StoreLiveness liveness,
             SnapshotConfig config,
             SnapshotDispatcher snapshots,
-            BooleanSupplier hasLogRoom,
+            LogRoom logRoom,
+            CatchUp catchUp,
             SnapshotFiles files,
             DiskReserve reserve,
             long lookMillis,
@@ -151,8 +154,15 @@ public final class Replica implements Comparable<Replica> {
         this.membership = new ReplicaMembers(id, raft, around.env().network());
         this.compaction =
                 new LogCompaction(
-                        id, log, around.config(), around.lookMillis(), this::isLogWorthKeeping);
-        this.moving = new LogMoving(this, log);
+                        id,
+                        log,
+                        around.config(),
+                        around.lookMillis(),
+                        this::hasLogRoom,
+                        stateMachine::lastMeasuredBytes);
+        this.moving = new LogMoving(this, log, around.logRoom());
+        this.logShare = around.logRoom().newShare();
+        this.catchUp = new ReplicaCatchUp(this, raft, log, around.env(), around.catchUp());
         this.writes = new ReplicaWrites(this, moving, opening);
         this.joining = new Joining(raft, membership, isFresh, this::reportLoss);
         this.outgoingSnapshots = new OutgoingSnapshots(this, raft, log, around);
@@ -164,6 +174,7 @@ public final class Replica implements Comparable<Replica> {
         }
         this.handle = new GroupHandle(this, loop, around, currentStatus());
         log.fetchWith(read -> loop.fetch(this, read));
+        log.fetchOnlyIf(catchUp::mayRead);
     }
 
     /// For any thread.
@@ -192,6 +203,10 @@ public final class Replica implements Comparable<Replica> {
 
     Applier applier() {
         return applier;
+    }
+
+    ReplicaCatchUp catchUp() {
+        return catchUp;
     }
 
     BulkTraffic bulk() {
@@ -267,7 +282,11 @@ public final class Replica implements Comparable<Replica> {
     boolean fallAsleep() {
         boolean isIdle =
                 switch (state) {
-                    case Running _ -> raft.isQuiet() && !reads.isAsking() && membership.isSettled();
+                    case Running _ ->
+                            raft.isQuiet()
+                                    && !reads.isAsking()
+                                    && membership.isSettled()
+                                    && !catchUp.hasTurn();
                     case Installing _ -> false;
                     case Leaving _ -> true;
                 };
@@ -328,7 +347,9 @@ public final class Replica implements Comparable<Replica> {
     /// A new leader's empty entry always passes: the leader serves no read before that is committed.
     private boolean hasRoomFor(Message.Append append) {
         long bytes = BulkTraffic.bytesOf(append);
-        return bytes == 0 || isOracle() || around.reserve().admit(bytes);
+        return bytes == 0
+                || isOracle()
+                || (catchUp.admits(append) && around.reserve().admit(bytes));
     }
 
     private void receive(Message message) {
@@ -347,6 +368,8 @@ public final class Replica implements Comparable<Replica> {
                 && !reply.rejected()
                 && reply.index() > raft.commitIndex()) {
             loop.pacer().usefulAck(reply.from(), membership.members());
+        } else if (message instanceof Message.Append append) {
+            catchUp.received(append);
         }
         raft.step(message);
         if (raft.forgottenIndex() > 0) {
@@ -484,6 +507,7 @@ public final class Replica implements Comparable<Replica> {
         if (isInstalling()) {
             return;
         }
+        catchUp.applied(index);
         if (index > raft.appliedIndex()) {
             raft.applied(index);
         }
@@ -527,11 +551,12 @@ public final class Replica implements Comparable<Replica> {
         return givenIndex;
     }
 
-    /// Whether a member that returns is better served by the log than by a snapshot, and the store can afford to keep it.
-    private boolean isLogWorthKeeping() {
-        return LogCompaction.isCheaperThanSnapshot(log.bytes(), stateMachine.lastMeasuredBytes())
-                && !around.reserve().isLow()
-                && (moving.isSmall() || around.hasLogRoom().getAsBoolean());
+    /// Whether the store can afford a long log of this group. A small log holds up no segments, since it can be moved.
+    private boolean hasLogRoom() {
+        LogRoom room = around.logRoom();
+        return !around.reserve().isLow()
+                && room.fitsHeap()
+                && (moving.isSmall() || room.fitsDisk());
     }
 
     /// Ends a round: gives the core the new requests, hands on its output, and publishes the replica's status.
@@ -550,6 +575,8 @@ public final class Replica implements Comparable<Replica> {
             handOn(raft.ready(), task);
         }
         log.dropFetched();
+        logShare.update(log);
+        catchUp.endTurnIfDone();
         awaitsWrites = !hasHandedOnCommitted() || raft.awaitsOwnWrite();
         if (offered != null) {
             // The core did not accept it.
@@ -695,6 +722,7 @@ public final class Replica implements Comparable<Replica> {
         boolean more = committed.getLast().index() < raft.commitIndex() && raft.isApplyPaused();
         Applier.Work.Apply work = new Applier.Work.Apply(this, entries, promises, more || changed);
         handle.applying(committed.getLast().index());
+        catchUp.given(entries);
         loop.apply(ownTerm || work.awaited() ? work : new Applier.Work.Unhurried(work));
         givenIndex = committed.getLast().index();
         if (leadershipUntold && ownTerm) {
@@ -834,6 +862,7 @@ public final class Replica implements Comparable<Replica> {
         appliedIndex = key.index();
         givenIndex = key.index();
         compaction.installed(key.index());
+        catchUp.installed();
         membership.installed();
         raft.snapshotDurable(key.index());
         writes.installed(key);
@@ -898,6 +927,8 @@ public final class Replica implements Comparable<Replica> {
     private void leave(long index) {
         Check.that(!isLeaving(), "a replica leaves once");
         close();
+        logShare.release();
+        catchUp.endTurn();
         follow();
         handle.lease(null);
         handle.show(currentStatus());

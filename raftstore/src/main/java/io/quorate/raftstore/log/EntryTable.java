@@ -11,6 +11,9 @@ final class EntryTable {
     /// Of each entry: its term, the segment, offset and length there, checksum and kind.
     private static final int FIELDS = 4;
 
+    private static final int ENTRY_BYTES = FIELDS * Long.BYTES + Integer.BYTES;
+    private static final int CAPACITY_MIN = 16;
+
     private static final int TERM = 0;
     private static final int SEQUENCE = 1;
     private static final int PLACE = 2;
@@ -35,6 +38,11 @@ final class EntryTable {
     /// The data of all entries together.
     long bytes() {
         return bytes;
+    }
+
+    /// The heap that the rings take, without the cached data.
+    long heapBytes() {
+        return (long) cached.length * ENTRY_BYTES;
     }
 
     boolean isEmpty() {
@@ -81,7 +89,7 @@ final class EntryTable {
     /// Adds the entry after the last one. Where it lies is told by [#locate].
     void append(long term, int kind, @Nullable ByteSlice data) {
         if (size == cached.length) {
-            grow();
+            resize();
         }
         size++;
         int slot = slot(lastIndex());
@@ -128,6 +136,7 @@ final class EntryTable {
             size--;
         }
         first = index;
+        shrinkIfSparse();
     }
 
     /// Empties the table; the next entry will have `index`.
@@ -137,6 +146,7 @@ final class EntryTable {
         bytes = 0;
         head = 0;
         first = index;
+        shrinkIfSparse();
     }
 
     private int lengthIn(int slot) {
@@ -155,18 +165,24 @@ final class EntryTable {
         return slot >= cached.length ? slot - cached.length : slot;
     }
 
-    private void grow() {
-        int capacity = Math.max(16, cached.length * 2);
+    private void shrinkIfSparse() {
+        if (cached.length > CAPACITY_MIN && size < cached.length / 4) {
+            resize();
+        }
+    }
+
+    private void resize() {
+        int capacity = Math.max(CAPACITY_MIN, size + size / 2);
         fields = unrolled(fields, new long[capacity * FIELDS], FIELDS);
         cached = unrolled(cached, new @Nullable ByteSlice[capacity], 1);
         head = 0;
     }
 
-    /// Copies a full ring to the beginning of a larger array of the same type.
+    /// Copies a ring's entries to the beginning of another array of the same type.
     private <A> A unrolled(A ring, A target, int width) {
-        int tail = size - head;
+        int tail = Math.min(size, cached.length - head);
         System.arraycopy(ring, head * width, target, 0, tail * width);
-        System.arraycopy(ring, 0, target, tail * width, head * width);
+        System.arraycopy(ring, 0, target, tail * width, (size - tail) * width);
         return target;
     }
 }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The durable log of one group, as its core reads it: an index of where the entries lie, and the
@@ -42,6 +43,7 @@ public final class GroupLog implements RaftStorage {
     private SnapshotShelf shelf = () -> null;
 
     private @Nullable Consumer<LogRead> fetcher;
+    private LongPredicate mayFetch = _ -> true;
 
     /// The first indexes of the reads under way. Each follower, and applying, may wait for its own.
     private final List<Long> fetching = new ArrayList<>(0);
@@ -132,7 +134,7 @@ public final class GroupLog implements RaftStorage {
         if (fetcher == null || dataOf(index, fetched) != null) {
             return true;
         }
-        if (!fetching.contains(index)) {
+        if (!fetching.contains(index) && mayFetch.test(index)) {
             fetching.add(index);
             fetcher.accept(planRead(index, lastIndex() + 1));
         }
@@ -142,6 +144,11 @@ public final class GroupLog implements RaftStorage {
     /// From now on [#prefetch] hands reads to `newFetcher`. Each comes back through [#fetched].
     public void fetchWith(Consumer<LogRead> newFetcher) {
         fetcher = newFetcher;
+    }
+
+    /// From now on [#prefetch] begins a read only at an index that `gate` admits.
+    public void fetchOnlyIf(LongPredicate gate) {
+        mayFetch = gate;
     }
 
     /// Keeps the entries of a finished read until [#dropFetched].
@@ -192,6 +199,11 @@ public final class GroupLog implements RaftStorage {
     /// The bytes of all entries there are.
     public long bytes() {
         return table.bytes();
+    }
+
+    /// The heap that the index of the entries takes.
+    public long indexBytes() {
+        return table.heapBytes();
     }
 
     /// The smallest index from which on the entries have at most that many bytes.

@@ -13,6 +13,9 @@ public final class LogRead {
     /// Entries that lie close to each other are read together, up to this many bytes.
     private static final int READ_BYTES_MAX = 256 << 10;
 
+    /// Other groups' entries lie between those of one group. A longer gap costs more than another read.
+    private static final int GAP_BYTES_MAX = 4 << 10;
+
     private final GroupLog.Segments segments;
     private final List<Location> locations;
     private final List<ByteSlice> data = new ArrayList<>();
@@ -36,13 +39,16 @@ public final class LogRead {
                                 run.getFirst().sequence(),
                                 start,
                                 run.getLast().offset() + run.getLast().length() - start);
+                // Slices would keep the gaps on the heap.
+                boolean isSparse =
+                        2 * run.stream().mapToInt(Location::length).sum() < bytes.length();
                 for (Location at : run) {
                     ByteSlice one =
                             bytes.slice(at.offset() - start, at.offset() - start + at.length());
                     if (LogFormat.checksum(one.asByteBuffer(), 0, one.length()) != at.checksum()) {
                         return;
                     }
-                    data.add(one);
+                    data.add(isSparse ? ByteSlice.wrap(one.toByteArray()) : one);
                 }
             }
         } catch (IOException e) {
@@ -76,9 +82,11 @@ public final class LogRead {
         Location first = locations.get(from);
         int end = from + 1;
         for (; end < locations.size(); end++) {
+            Location previous = locations.get(end - 1);
             Location next = locations.get(end);
             if (next.sequence() != first.sequence()
-                    || next.offset() < locations.get(end - 1).offset()
+                    || next.offset() < previous.offset()
+                    || next.offset() - previous.offset() - previous.length() > GAP_BYTES_MAX
                     || next.offset() + next.length() - first.offset() > READ_BYTES_MAX) {
                 break;
             }

@@ -41,6 +41,7 @@ public final class SnapshotReceiver {
     private final int receptionsMax;
     private final Inbox inbox;
     private final LongAdder damagedChunks;
+    private final LongAdder received;
     private final ReentrantLock lock = new ReentrantLock();
 
     /// Guarded by `lock`.
@@ -97,6 +98,7 @@ public final class SnapshotReceiver {
         this.receptionsMax = receptionsMax;
         this.damagedChunks =
                 env.metrics().counter("quorate_raftstore_snapshot_damaged_chunks_total");
+        this.received = env.metrics().counter("quorate_raftstore_snapshots_received_total");
         this.inbox = inbox;
         this.urgentUntilNanos = env.clock().nanos();
     }
@@ -232,6 +234,7 @@ public final class SnapshotReceiver {
                     files.complete(reception.key, reception.file);
                     reception.ended = true;
                     reception.file.close();
+                    received.increment();
                     inbox.arrived(reception.key.group(), reception.install);
                     return new SnapshotReply.Received();
                 });

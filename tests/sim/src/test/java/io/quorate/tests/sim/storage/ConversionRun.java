@@ -78,7 +78,7 @@ final class ConversionRun implements AutoCloseable {
                                 PlacementConfig.STANDARD, 1, splits, (_, store) -> observed(store)),
                         engines::start);
         cluster.collectNoGarbage();
-        cluster.sendSnapshotsBy(new SnapshotConfig(64 << 20, 2_000, 64 << 10, 64 << 20, 4, 60_000));
+        cluster.sendSnapshotsBy(new SnapshotConfig(64 << 20, 333, 64 << 10, 64 << 20, 4, 60_000));
         cluster.mergeBy(_ -> (_, _, _) -> true);
         cluster.startAs(RELEASE);
         awaitOpen();

@@ -73,7 +73,7 @@ final class GenerationRun implements AutoCloseable {
                         engines::start);
         cluster.collectNoGarbage();
         SlowReads.bySeed(world, cluster);
-        cluster.sendSnapshotsBy(new SnapshotConfig(64 << 20, 2_000, 64 << 10, 64 << 20, 4, 60_000));
+        cluster.sendSnapshotsBy(new SnapshotConfig(64 << 20, 333, 64 << 10, 64 << 20, 4, 60_000));
         cluster.mergeBy(_ -> (_, _, _) -> true);
         cluster.startAs(new VersionRange(5, 5));
         awaitOpen();
