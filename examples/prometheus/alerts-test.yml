@@ -21,6 +21,19 @@ tests:
           - {labels: '{alertname="QuorateNodeDown"}', value: 2}
           - {labels: '{alertname="QuorateMajorityDown"}', value: 1}
 
+  - name: a placement rule that stays unmet is reported
+    interval: 1m
+    input_series:
+      - {series: 'quorate_raftstore_misplaced_groups{job="quorate", instance="n1"}', values: 2x65}
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing", alertname="QuorateRegionsMisplaced"})
+        eval_time: 30m
+        exp_samples: []
+      - expr: count(ALERTS{alertstate="firing", alertname="QuorateRegionsMisplaced"})
+        eval_time: 62m
+        exp_samples:
+          - {labels: '{}', value: 1}
+
   - name: the judgement of health lasts when another node reports it
     interval: 1m
     input_series:

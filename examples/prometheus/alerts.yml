@@ -60,6 +60,13 @@ groups:
         annotations:
           summary: "{{ $value }} regions are under-replicated"
           description: "Stop no further node until quorate status --check succeeds."
+      - alert: QuorateRegionsMisplaced
+        expr: sum by (job) (quorate_raftstore_misplaced_groups) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} regions do not meet their placement rule"
+          description: "The placement view names their tables. The cluster may have too few nodes for the rule."
       # The next three follow the judgement of `quorate status`, which one node reports.
       - alert: QuorateClusterDegraded
         expr: max by (job) (quorate_server_cluster_health) > 0

@@ -633,7 +633,9 @@ public final class RaftStore implements Closeable {
                 all.addAll(
                         some != null
                                 ? some
-                                : List.of(new ReplicaProgress(true, false, List.of(), List.of())));
+                                : List.of(
+                                        new ReplicaProgress(
+                                                true, false, null, List.of(), List.of())));
             }
             return all;
         }
@@ -661,6 +663,11 @@ public final class RaftStore implements Closeable {
         @Override
         public long statements() {
             return statements.getAsLong();
+        }
+
+        @Override
+        public long snapshotBytesPerSecond() {
+            return snapshotRate.getAsLong();
         }
     }
 

@@ -25,14 +25,13 @@ public record Health(Level level, String headline, List<String> details) {
                             ? "The only node is live and commits succeed."
                             : "All " + live + " nodes are live and commits succeed.");
         }
-        for (String reason : report.reasons()) {
-            details.add(Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + ".");
-        }
+        report.reasons().forEach(reason -> details.add(sentence(reason)));
         for (Overview.Node node : nodes) {
             if (node.state().equals("decommissioning")) {
                 details.add("Node " + node.id() + " is being decommissioned.");
             }
         }
+        report.progress().forEach(each -> details.add(sentence(each.description())));
         if (judgement.underReplicated() > 0) {
             details.add(regionsAre(judgement.underReplicated()) + " under-replicated.");
         }
@@ -67,6 +66,10 @@ public record Health(Level level, String headline, List<String> details) {
                     "Regions need a majority of their replicas. Restart or reconnect the missing nodes.");
         }
         return new Health(Level.UNAVAILABLE, headline, details);
+    }
+
+    private static String sentence(String phrase) {
+        return Character.toUpperCase(phrase.charAt(0)) + phrase.substring(1) + ".";
     }
 
     private static String regionsAre(int count) {

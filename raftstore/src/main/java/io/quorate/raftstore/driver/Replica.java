@@ -255,6 +255,7 @@ public final class Replica implements Comparable<Replica> {
         return new ReplicaProgress(
                 isBehind,
                 leadingTerm != 0,
+                stateMachine.keys(),
                 membership.members().voters(),
                 membership.votersWithin(ReplicaProgress.LAG_MAX, around.liveness()::answers));
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///     one node only, so the figures can be summed. Null if it did not say, like `use` and `host`
 /// @param led the groups that it leads; null if it did not say
 /// @param unmetRules describes the groups that it leads and that break their placement rule
+/// @param copy null unless it receives replicas or is being decommissioned
 public record NodeHealth(
         NodeStatus status,
         State state,
@@ -22,7 +23,8 @@ public record NodeHealth(
         @Nullable Use use,
         @Nullable Host host,
         @Nullable List<ReplicaSet> led,
-        List<String> unmetRules) {
+        List<String> unmetRules,
+        @Nullable CopyProgress copy) {
     /// The node's process and machine.
     ///
     /// @param release as `quorate --version` prints it
@@ -78,6 +80,6 @@ public record NodeHealth(
                     case UNREACHABLE -> State.UNREACHABLE;
                     case DEAD -> State.DEAD;
                 };
-        return new NodeHealth(status, state, null, null, null, null, null, List.of());
+        return new NodeHealth(status, state, null, null, null, null, null, List.of(), null);
     }
 }

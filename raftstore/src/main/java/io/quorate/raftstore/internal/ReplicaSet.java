@@ -7,11 +7,4 @@ import java.util.List;
 ///
 /// @param upToDate the voters that answer the leader and have nearly all of its log
 /// @param groups how many groups there are of this kind
-public record ReplicaSet(List<NodeId> voters, List<NodeId> upToDate, int groups) {
-    /// Whether a voter is missing or behind.
-    ///
-    /// @param wanted the fewest voters that any group is to have
-    public boolean isUnderReplicated(int wanted) {
-        return upToDate.size() < Math.max(wanted, voters.size());
-    }
-}
+public record ReplicaSet(List<NodeId> voters, List<NodeId> upToDate, int groups) {}

@@ -57,6 +57,7 @@ final class Coordinator {
     private final Env env;
     private final PlacementConfig config;
     private final RegionPlacement regions;
+    private final CopyMeter copies;
     private final Consumer<NodeId> drained;
     private final TreeMap<NodeId, Integer> drainedRounds = new TreeMap<>();
 
@@ -112,7 +113,12 @@ final class Coordinator {
     }
 
     Coordinator(
-            Env env, PlacementConfig config, RegionPlacement regions, Consumer<NodeId> drained) {
+            Env env,
+            PlacementConfig config,
+            RegionPlacement regions,
+            CopyMeter copies,
+            Consumer<NodeId> drained) {
+        this.copies = copies;
         this.env = env;
         this.config = config;
         this.regions = regions;
@@ -127,6 +133,7 @@ final class Coordinator {
         settled = null;
         quietSpreads = 0;
         stoppingRounds.clear();
+        copies.clear();
     }
 
     void round(Roster roster) {
@@ -180,6 +187,9 @@ final class Coordinator {
         }
         byLeader.forEach((node, operators) -> noteSpread(roster.sightOf(node), operators));
         callAll(PlacementWire.OPERATORS, byLeader);
+        if (state.isComplete()) {
+            copies.update(state, planned);
+        }
         List<NodeId> empty = state.drained();
         removeDrained(empty);
         if (state.isComplete() && byLeader.isEmpty() && empty.isEmpty()) {

@@ -5,6 +5,7 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.internal.CopyProgress;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
 import io.quorate.raftstore.internal.ReplicaSet;
@@ -37,6 +38,13 @@ final class HealthWire {
     static final Network.Service<NodeId, List<GroupId>> EXPECTED_VOTES =
             new Network.Service<>(
                     "store-expected-votes", Codecs.versioned(1, NodeId.class), GROUPS);
+
+    /// Answers with what the node's [CopyMeter] knows.
+    static final Network.Service<Boolean, List<CopyProgress>> COPIES =
+            new Network.Service<>(
+                    "store-copy-progress",
+                    Codecs.versioned(1, Codecs.NOTHING),
+                    Codecs.versioned(1, Codecs.list(CopyProgress.class)));
 
     private HealthWire() {}
 

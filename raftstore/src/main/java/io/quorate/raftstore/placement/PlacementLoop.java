@@ -127,6 +127,9 @@ public final class PlacementLoop {
 
         /// As [io.quorate.raftstore.RaftStore#reportStatements].
         long statements();
+
+        /// As [io.quorate.raftstore.RaftStore#limitSnapshots].
+        long snapshotBytesPerSecond();
     }
 
     /// Starts the loop. The parameters are those of [io.quorate.raftstore.RaftStore#place].
@@ -154,6 +157,7 @@ public final class PlacementLoop {
                                         !store.isDiskFull(),
                                         store.isReserveExhausted(),
                                         isStopping));
+        CopyMeter copies = new CopyMeter(env, store::snapshotBytesPerSecond);
         survey =
                 new ReplicaSurvey(
                         env,
@@ -163,7 +167,9 @@ public final class PlacementLoop {
                         config,
                         this::nodes,
                         () -> usage,
-                        this::unmetZoneRules);
+                        this::unmetZoneRules,
+                        regions::rules,
+                        copies);
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
         env.metrics().gauge("quorate_raftstore_voting_replicas_count", this::countVoting);
@@ -177,7 +183,7 @@ public final class PlacementLoop {
                             operators.forEach(this::execute);
                             return true;
                         });
-        Coordinator coordinator = new Coordinator(env, config, regions, drained);
+        Coordinator coordinator = new Coordinator(env, config, regions, copies, drained);
         loop =
                 new Periodic(env, "placement", Option.STARTS_AT_ONCE)
                         .followedBy("clocks", monitor::compareClocks)
@@ -209,8 +215,8 @@ public final class PlacementLoop {
         return unmetRules(rule -> rule.isConfined() || rule.replicas() > 0);
     }
 
-    /// Returns the unmet rules that make the cluster degraded. A cluster that only has fewer nodes
-    /// than `replicas` asks for, as after a restore, is healthy.
+    /// Returns the unmet rules that are listed as a node's problems. A group that only lacks replicas counts as under-replicated
+    /// instead, unless the cluster has too few nodes, as after a restore.
     private Map<GroupId, String> unmetZoneRules() {
         return unmetRules(PlacementRule::isConfined);
     }

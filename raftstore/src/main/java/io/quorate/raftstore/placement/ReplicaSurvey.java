@@ -4,6 +4,7 @@ import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.event.Events;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
@@ -13,8 +14,10 @@ import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.health.HealthMonitor;
 import io.quorate.raftstore.internal.ClusterHealth.Fault;
+import io.quorate.raftstore.internal.CopyProgress;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.ReplicaSet;
 import io.quorate.raftstore.placement.HealthWire.Answer;
 import io.quorate.raftstore.placement.HealthWire.Described;
@@ -73,6 +76,8 @@ final class ReplicaSurvey {
     private final Supplier<List<NodeStatus>> nodes;
     private final Supplier<@Nullable Usage> usage;
     private final Supplier<Map<GroupId, String>> unmetRules;
+    private final Supplier<@Nullable PlacementRules> rules;
+    private final CopyMeter copies;
 
     /// Counts starts, losses and partitions. The node has caught up while `recovered` equals it.
     private final AtomicLong setbacks = new AtomicLong(1);
@@ -97,7 +102,11 @@ final class ReplicaSurvey {
             PlacementConfig config,
             Supplier<List<NodeStatus>> nodes,
             Supplier<@Nullable Usage> usage,
-            Supplier<Map<GroupId, String>> unmetRules) {
+            Supplier<Map<GroupId, String>> unmetRules,
+            Supplier<@Nullable PlacementRules> rules,
+            CopyMeter copies) {
+        this.rules = rules;
+        this.copies = copies;
         this.env = env;
         this.store = store;
         this.monitor = monitor;
@@ -112,6 +121,7 @@ final class ReplicaSurvey {
         env.network().serve(HealthWire.REPLICA_SETS, this::describe);
         env.network().serve(HealthWire.LED, (_, groups) -> ledHere(groups));
         env.network().serve(HealthWire.EXPECTED_VOTES, (_, node) -> groupsCountingOn(node));
+        env.network().serve(HealthWire.COPIES, (_, _) -> copies.progress());
     }
 
     /// While a majority answers, unavailable groups are checked again: a healthy group has no leader for a moment during
@@ -141,6 +151,7 @@ final class ReplicaSurvey {
         List<NodeStatus> members = nodes.get();
         Map<NodeId, Described> answers = askForState(members);
         Set<GroupId> uncounted = unavailableGroups(answers);
+        Map<NodeId, CopyProgress> progress = askForCopies(answers.keySet());
         List<NodeId> stalled = monitor.view().nodesWith(Fault.STALLED_DISK);
         List<NodeHealth> health = new ArrayList<>();
         for (NodeStatus member : members) {
@@ -161,20 +172,21 @@ final class ReplicaSurvey {
                                 answer.use(),
                                 answer.host(),
                                 described.led(),
-                                described.unmetRules()));
+                                described.unmetRules(),
+                                progress.get(member.node().id())));
             } else {
+                State ifAsked = isStalled ? State.STALLED : State.UNREACHABLE;
                 health.add(
-                        isAsked(member)
-                                ? new NodeHealth(
-                                        member,
-                                        isStalled ? State.STALLED : State.UNREACHABLE,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        List.of())
-                                : NodeHealth.of(member));
+                        new NodeHealth(
+                                member,
+                                isAsked(member) ? ifAsked : NodeHealth.of(member).state(),
+                                null,
+                                null,
+                                null,
+                                null,
+                                null,
+                                List.of(),
+                                progress.get(member.node().id())));
             }
         }
         return health;
@@ -188,6 +200,18 @@ final class ReplicaSurvey {
                         STATE_TIMEOUT_NANOS,
                         own -> describe(env.node(), own))
                 .ask(askedAmong(members), question);
+    }
+
+    /// Only the coordinator of placement has any to report.
+    private Map<NodeId, CopyProgress> askForCopies(Set<NodeId> answering) {
+        Map<NodeId, CopyProgress> progress = new TreeMap<>();
+        if (ClusterFeature.COPY_PROGRESS.isActive(env)) {
+            new Broadcast<>(env, HealthWire.COPIES, LAG_TIMEOUT_NANOS, _ -> copies.progress())
+                    .ask(answering, true)
+                    .values()
+                    .forEach(all -> all.forEach(each -> progress.put(each.node(), each)));
+        }
+        return progress;
     }
 
     /// A replica that is starting or cut off knows no leader although there is one, so the other nodes are asked.
@@ -269,7 +293,7 @@ final class ReplicaSurvey {
             Events.info(env, "storage", "all replicas are rebuilt");
         }
         if (++rounds % ROUNDS_PER_COUNT == 0) {
-            countUnderReplicated(ledSets(store.progress()));
+            countUnderReplicated(store.progress());
             findLeaderless();
         }
     }
@@ -308,23 +332,26 @@ final class ReplicaSurvey {
         }
         List<ReplicaProgress> replicas = store.progress();
         List<NodeId> active = directory.map().nodesIn(NodeRecord.State.ACTIVE);
-        boolean belongsEverywhere = active.size() <= config.replicas() && active.contains(caller);
+        WantedVoters wanted = wantedAmong(active.size());
+        Predicate<ReplicaProgress> needsCaller =
+                replica ->
+                        replica.voters().contains(caller)
+                                || (active.contains(caller)
+                                        && wanted.of(replica.keys()) == active.size());
         boolean callerLags =
                 replicas.stream()
                         .filter(replica ->
                                 replica.isLeading() && !replica.upToDate().contains(caller))
-                        .anyMatch(
-                                replica -> belongsEverywhere || replica.voters().contains(caller));
+                        .anyMatch(needsCaller);
         Usage own = usage.get();
         NodeHealth.Use use =
                 own == null ? new NodeHealth.Use(0, 0) : new NodeHealth.Use(own.cpu(), own.disk());
-        List<ReplicaSet> led = ledSets(replicas);
         return new Described(
-                led,
+                ledSets(replicas),
                 question.wantsState() ? describeUnmetRules() : List.of(),
                 new Answer(
                         state,
-                        countUnderReplicated(led),
+                        countUnderReplicated(replicas),
                         callerLags,
                         use,
                         findLeaderless(),
@@ -369,13 +396,21 @@ final class ReplicaSurvey {
         return Math.max(map.nodesIn(NodeRecord.State.ACTIVE).size(), (int) former);
     }
 
-    private int countUnderReplicated(List<ReplicaSet> led) {
-        int wanted = Math.min(config.replicas(), intendedSize(directory.map()));
-        int count =
-                led.stream()
-                        .filter(set -> set.isUnderReplicated(wanted))
-                        .mapToInt(ReplicaSet::groups)
-                        .sum();
+    private WantedVoters wantedAmong(int nodeCount) {
+        return new WantedVoters(rules.get(), config.replicas(), nodeCount);
+    }
+
+    /// Counts the groups that are led here and in which a voter is missing or behind.
+    private int countUnderReplicated(List<ReplicaProgress> replicas) {
+        WantedVoters wanted = wantedAmong(intendedSize(directory.map()));
+        int count = 0;
+        for (ReplicaProgress replica : replicas) {
+            if (replica.isLeading()
+                    && replica.upToDate().size()
+                            < Math.max(wanted.of(replica.keys()), replica.voters().size())) {
+                count++;
+            }
+        }
         underReplicated = count;
         return count;
     }
@@ -424,13 +459,12 @@ final class ReplicaSurvey {
 
     /// The groups that list the node as a voter, and those that lack a voter, because a node that lost a replica is removed from its group.
     private List<GroupId> groupsCountingOn(NodeId node) {
-        int wanted =
-                Math.min(
-                        config.replicas(), directory.map().nodesIn(NodeRecord.State.ACTIVE).size());
+        WantedVoters wanted = wantedAmong(directory.map().nodesIn(NodeRecord.State.ACTIVE).size());
         List<GroupId> groups = new ArrayList<>();
         for (LocalGroup group : store.groups()) {
             List<NodeId> voters = group.status().voters();
-            if (voters.contains(env.node()) && (voters.contains(node) || voters.size() < wanted)) {
+            if (voters.contains(env.node())
+                    && (voters.contains(node) || voters.size() < wanted.of(group.keys()))) {
                 groups.add(group.id());
             }
         }

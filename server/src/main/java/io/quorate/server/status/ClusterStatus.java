@@ -141,11 +141,12 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
         all.put("spare_nodes", health.spareNodes());
         all.put("node_losses", bySubject(health.nodeLosses()));
         all.put("zone_losses", bySubject(health.zoneLosses()));
+        all.put("progress", health.progress().stream().map(ClusterStatus::fieldsOf).toList());
         all.put("nodes", nodes);
         return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(all);
     }
 
-    /// A table, the losses that the cluster survives, and a line of summary.
+    /// A table, the losses that the cluster survives, the progress of copies, and a line of summary.
     public List<String> lines() {
         return linesAfter(table());
     }
@@ -155,13 +156,15 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
         return linesAfter(table(nodes.getFirst().keySet().stream().limit(NARROW_COLUMNS).toList()));
     }
 
-    /// As [#lines()], without the losses: scripts take all lines between the heading and the summary for nodes.
+    /// As [#lines()], without losses and progress: scripts take all lines between the heading and the summary for nodes.
     public List<String> linesForScripts() {
         return Stream.concat(table().stream(), summary().stream()).toList();
     }
 
     private List<String> linesAfter(List<String> table) {
-        return Stream.of(table, losses(), summary()).flatMap(List::stream).toList();
+        List<String> progress =
+                health.progress().stream().map(HealthReport.Progress::description).toList();
+        return Stream.of(table, losses(), progress, summary()).flatMap(List::stream).toList();
     }
 
     /// Returns a heading and a line for each node.
@@ -214,6 +217,15 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
         lines.add("the cluster is " + level().label() + ": " + health.summary());
         lines.addAll(health.reasons());
         return String.join("\n  ", lines);
+    }
+
+    private static Map<String, Object> fieldsOf(HealthReport.Progress progress) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("node", progress.node());
+        fields.put("percent", progress.percent());
+        fields.put("seconds_left", progress.secondsLeft());
+        fields.put("description", progress.description());
+        return fields;
     }
 
     private static Map<String, String> bySubject(List<HealthReport.Loss> losses) {

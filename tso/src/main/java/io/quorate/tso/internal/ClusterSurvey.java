@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// What one node has learned by asking the others. SHOW NODES and the console show it, and it is
 /// the source of the [HealthFacts].
@@ -46,7 +47,10 @@ public record ClusterSurvey(
 
     /// @param hasCommitFailed as in [HealthFacts]
     public HealthFacts facts(boolean hasCommitFailed) {
-        return new HealthFacts(members().stream().map(this::factsOf).toList(), hasCommitFailed);
+        return new HealthFacts(
+                members().stream().map(this::factsOf).toList(),
+                hasCommitFailed,
+                members().stream().flatMap(node -> Stream.ofNullable(node.copy())).toList());
     }
 
     private HealthFacts.Member factsOf(NodeHealth node) {

@@ -2,6 +2,7 @@ package io.quorate.raftstore.internal.health;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.internal.ClusterHealth;
+import io.quorate.raftstore.internal.CopyProgress;
 import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.NodeHealth.State;
 import io.quorate.raftstore.internal.ReplicaSet;
@@ -13,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param members in the order of their ids
 /// @param hasCommitFailed whether the node that gathered the facts has found that it cannot commit
-public record HealthFacts(List<Member> members, boolean hasCommitFailed) {
+/// @param copies of the members that receive replicas or are being decommissioned
+public record HealthFacts(
+        List<Member> members, boolean hasCommitFailed, List<CopyProgress> copies) {
+    public HealthFacts(List<Member> members, boolean hasCommitFailed) {
+        this(members, hasCommitFailed, List.of());
+    }
+
     /// @param zone a path such as `eu/a`; empty if the node has none
     /// @param disconnected the running nodes with which its link is broken
     /// @param underReplicated how many of the groups that it leads lack a voter that is up to date

@@ -93,7 +93,8 @@ public final class HealthJudgement {
                 spareNodes(nodeLosses),
                 nodeLosses,
                 zoneLosses,
-                stopRisks);
+                stopRisks,
+                facts.copies().stream().map(HealthReport.Progress::of).toList());
     }
 
     public Level level() {

@@ -1,5 +1,6 @@
 package io.quorate.raftstore.internal.health;
 
+import io.quorate.raftstore.internal.CopyProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nodeLosses for each member that answers
 /// @param zoneLosses for each zone, and each prefix of a zone's path
 /// @param stopRisks by node number, why stopping it is not safe; a member that may stop maps to ""
+/// @param progress for each node that receives replicas or is being decommissioned
 public record HealthReport(
         Level level,
         String summary,
@@ -23,13 +25,16 @@ public record HealthReport(
         int spareNodes,
         List<Loss> nodeLosses,
         List<Loss> zoneLosses,
-        Map<Integer, String> stopRisks) {
+        Map<Integer, String> stopRisks,
+        List<Progress> progress) {
     private static final String HEALTH = "health";
     private static final String REASON = "reason";
     private static final String SPARE_NODES = "spare nodes";
     private static final String NODE_LOSS = "node loss";
     private static final String ZONE_LOSS = "zone loss";
     private static final String NODE_STOP = "node stop";
+    private static final String PROGRESS = "progress";
+    private static final String TIME_LEFT = "time left";
     private static final String SAFE = "safe";
     private static final String UNSAFE = "unsafe";
 
@@ -59,6 +64,14 @@ public record HealthReport(
     /// @param reason null if the loss is survived
     public record Loss(String subject, Survival survival, @Nullable String reason) {}
 
+    /// A [CopyProgress] as operators see it.
+    public record Progress(int node, int percent, long secondsLeft, String description) {
+        static Progress of(CopyProgress copy) {
+            return new Progress(
+                    copy.node().value(), copy.percent(), copy.secondsLeft(), copy.describe());
+        }
+    }
+
     /// A row of SHOW HEALTH.
     public record Row(
             String topic,
@@ -80,7 +93,24 @@ public record HealthReport(
                 Integer.parseInt(text(about(SPARE_NODES, rows).getFirst().verdict())),
                 about(NODE_LOSS, rows).stream().map(HealthReport::lossOf).toList(),
                 about(ZONE_LOSS, rows).stream().map(HealthReport::lossOf).toList(),
-                stopRisks);
+                stopRisks,
+                progressOf(rows));
+    }
+
+    private static List<Progress> progressOf(List<Row> rows) {
+        List<Row> percents = about(PROGRESS, rows);
+        List<Row> times = about(TIME_LEFT, rows);
+        List<Progress> all = new ArrayList<>();
+        for (int i = 0; i < percents.size(); i++) {
+            Row row = percents.get(i);
+            all.add(
+                    new Progress(
+                            Integer.parseInt(text(row.subject())),
+                            Integer.parseInt(text(row.verdict())),
+                            Long.parseLong(text(times.get(i).verdict())),
+                            text(row.detail())));
+        }
+        return all;
     }
 
     public List<Row> rows() {
@@ -95,6 +125,11 @@ public record HealthReport(
                         risk.isEmpty()
                                 ? new Row(NODE_STOP, node.toString(), SAFE, null)
                                 : new Row(NODE_STOP, node.toString(), UNSAFE, risk)));
+        for (Progress each : progress) {
+            String node = String.valueOf(each.node());
+            rows.add(new Row(PROGRESS, node, String.valueOf(each.percent()), each.description()));
+            rows.add(new Row(TIME_LEFT, node, String.valueOf(each.secondsLeft()), null));
+        }
         return rows;
     }
 

@@ -1,5 +1,7 @@
 package io.quorate.server.cli.admin;
 
+import io.quorate.raftstore.internal.health.HealthReport;
+import io.quorate.server.status.ClusterStatus;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true)
 public final class DecommissionCommand implements Callable<Integer> {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final int POLLS_PER_ESTIMATE = 8;
     private static final int RECONNECTS_MAX = 40;
 
     @Spec private @Nullable CommandSpec spec;
@@ -39,6 +42,8 @@ public final class DecommissionCommand implements Callable<Integer> {
     private boolean cancel;
 
     private String shown = "";
+    private int shownPercent = -1;
+    private int polls;
 
     @Override
     public Integer call() throws SQLException {
@@ -57,6 +62,9 @@ public final class DecommissionCommand implements Callable<Integer> {
             try (Connection connection = cluster.connect()) {
                 while (!isRemoved(ClusterOptions.nodes(connection))) {
                     failures = 0;
+                    if (polls++ % POLLS_PER_ESTIMATE == 0) {
+                        showEstimate(ClusterStatus.read(connection));
+                    }
                     LockSupport.parkNanos(POLL_NANOS);
                 }
                 show("node " + node + " is removed; its data directory can be deleted");
@@ -97,12 +105,25 @@ public final class DecommissionCommand implements Callable<Integer> {
         return false;
     }
 
+    private void showEstimate(ClusterStatus status) {
+        for (HealthReport.Progress progress : status.health().progress()) {
+            if (progress.node() == node && progress.percent() != shownPercent) {
+                shownPercent = progress.percent();
+                print(progress.description());
+            }
+        }
+    }
+
     private void show(String progress) {
         if (!progress.equals(shown)) {
             shown = progress;
-            PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-            out.println(progress);
-            out.flush();
+            print(progress);
         }
+    }
+
+    private void print(String line) {
+        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+        out.println(line);
+        out.flush();
     }
 }

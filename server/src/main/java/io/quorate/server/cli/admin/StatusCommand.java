@@ -1,5 +1,6 @@
 package io.quorate.server.cli.admin;
 
+import io.quorate.raftstore.internal.health.HealthReport;
 import io.quorate.raftstore.internal.health.HealthReport.Level;
 import io.quorate.server.status.ClusterStatus;
 import java.io.Console;
@@ -8,7 +9,9 @@ import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +73,9 @@ public final class StatusCommand implements Callable<Integer> {
 
     /// The last progress that was printed, without its measured figures.
     private String shown = "";
+
+    /// The last percentage that was printed of each node's copies.
+    private final Map<Integer, Integer> shownPercents = new HashMap<>();
 
     /// A number without a unit is in seconds.
     static final class WaitTime implements ITypeConverter<Duration> {
@@ -143,6 +149,7 @@ public final class StatusCommand implements Callable<Integer> {
                 List<String> reasons = status.health().reasons();
                 showProgress(
                         reasons.isEmpty() ? status.health().summary() : String.join("; ", reasons));
+                status.health().progress().forEach(this::showCopy);
             } catch (SQLException failure) {
                 String state = Objects.requireNonNullElse(failure.getSQLState(), "");
                 if (PERMANENT.matcher(state).matches() || System.nanoTime() - deadlineNanos >= 0) {
@@ -159,6 +166,12 @@ public final class StatusCommand implements Callable<Integer> {
         if (!withoutFigures.equals(shown)) {
             shown = withoutFigures;
             printError("waiting: " + obstacle);
+        }
+    }
+
+    private void showCopy(HealthReport.Progress copy) {
+        if (!Objects.equals(shownPercents.put(copy.node(), copy.percent()), copy.percent())) {
+            printError("waiting: " + copy.description());
         }
     }
 

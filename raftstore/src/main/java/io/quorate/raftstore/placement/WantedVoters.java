@@ -1,0 +1,22 @@
+package io.quorate.raftstore.placement;
+
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.internal.PlacementRules;
+import org.jspecify.annotations.Nullable;
+
+/// Says how many voters a group should have: those of its rule, or one on each node where there are fewer.
+///
+/// @param rules null while they are unknown
+/// @param replicasMin the number for keys without a rule
+record WantedVoters(@Nullable PlacementRules rules, int replicasMin, int nodes) {
+    /// The rows of a dropped table get no further replicas, whatever the rule of their keys is.
+    ///
+    /// @param keys null for the oracle
+    int of(@Nullable KeySpan keys) {
+        int ruled =
+                rules == null || (keys != null && rules.isVacant(keys))
+                        ? 0
+                        : rules.ruleOf(keys).replicas();
+        return Math.min(nodes, Math.max(replicasMin, ruled));
+    }
+}
