@@ -36,7 +36,8 @@ final class SimEnv implements Env {
                         scheduler,
                         incarnation,
                         machine.clock(),
-                        broken -> halt("a broken invariant", broken));
+                        broken -> halt("a broken invariant", broken),
+                        () -> machine.processor().step(this));
         this.disk =
                 new MountedDisk(
                         machine,

@@ -5,6 +5,9 @@ import io.quorate.common.env.usage.ResourceUse;
 
 /// The processor of one or more machines. Code takes no time in a simulation, so a test charges what it wants to count.
 public final class SimProcessor {
+    /// Steps are charged together once they add up to this, since each wait slows the simulation.
+    private static final long OWED_NANOS_MAX = 1_000_000;
+
     private final SimWorld world;
     private final long id;
 
@@ -15,6 +18,10 @@ public final class SimProcessor {
     private double background;
     private long backgroundNanos;
     private long backgroundSinceNanos;
+    private long stepNanos;
+
+    /// The time of the steps that are not charged yet.
+    private long owedNanos;
 
     SimProcessor(SimWorld world, long id) {
         this.world = world;
@@ -38,6 +45,20 @@ public final class SimProcessor {
         backgroundNanos = backgroundSoFar();
         backgroundSinceNanos = world.nowNanos();
         background = share;
+    }
+
+    /// From now on each [step of a loop][io.quorate.common.env.Tasks#noteStep] takes this long.
+    public void chargeSteps(long nanos) {
+        stepNanos = nanos;
+    }
+
+    void step(Env env) {
+        owedNanos += stepNanos;
+        if (owedNanos >= OWED_NANOS_MAX) {
+            long nanos = owedNanos;
+            owedNanos = 0;
+            compute(env, nanos);
+        }
     }
 
     ResourceUse use() {

@@ -16,16 +16,19 @@ final class SimTasks implements Tasks {
     private final Incarnation owner;
     private final SimClock clock;
     private final Consumer<InvariantBroken> halt;
+    private final Runnable chargeStep;
 
     SimTasks(
             Scheduler scheduler,
             Incarnation owner,
             SimClock clock,
-            Consumer<InvariantBroken> halt) {
+            Consumer<InvariantBroken> halt,
+            Runnable chargeStep) {
         this.scheduler = scheduler;
         this.owner = owner;
         this.clock = clock;
         this.halt = halt;
+        this.chargeStep = chargeStep;
     }
 
     @Override
@@ -57,6 +60,11 @@ final class SimTasks implements Tasks {
         for (long left = nanos; left > 0; left = deadline - clock.nanos()) {
             parkNanos(left);
         }
+    }
+
+    @Override
+    public void noteStep() {
+        chargeStep.run();
     }
 
     /// Computing takes no time here, so nobody waits for it.

@@ -64,6 +64,10 @@ public interface Tasks {
     /// does so for many milliseconds calls this now and then, or others wait as long.
     void letOthersRun();
 
+    /// Notes that a loop has done one step for one item, such as a Raft group. Code takes no time in
+    /// a simulation, so that may charge the calling thread for the step.
+    default void noteStep() {}
+
     /// Offers a platform thread's processor to the operating system's other threads. Does nothing on a
     /// virtual thread, and so nothing in a simulation.
     @SuppressWarnings("ThreadPriorityCheck") // Only speed depends on it.

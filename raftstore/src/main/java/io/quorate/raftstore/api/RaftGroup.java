@@ -45,6 +45,10 @@ public interface RaftGroup {
     /// [ProposeResult.Busy] while another change is under way.
     Promise<ProposeResult> changeMembers(long expectedTerm, MemberChange change);
 
+    /// Notes that a request waits for this group. If it has no leader, it is elected ahead of the
+    /// groups for which nobody waits.
+    default void wantLeader() {}
+
     /// Asks the leader to hand over to `target`. A wish, seen in [#status()] when it came true.
     /// Placement leaves the leader there for ten minutes, and gives `target` a replica if it has none. Asked of `target`
     /// itself, it holds until the next request.

@@ -160,6 +160,11 @@ public final class GroupHandle implements LocalGroup {
     }
 
     @Override
+    public void wantLeader() {
+        loop.post(new LoopEvent.LeaderWanted(replica));
+    }
+
+    @Override
     public void transferLeadership(NodeId target) {
         transferRequest = new TransferRequest(target, env.clock().nanos(), keys());
         changes.mark(id());

@@ -46,6 +46,9 @@ public sealed interface LoopEvent {
 
     record ReelectionAsked(Replica replica) implements LoopEvent {}
 
+    /// A request waits for the group's leader.
+    record LeaderWanted(Replica replica) implements LoopEvent {}
+
     /// The node holds a replica, but is said to be no member.
     record EvictionAsked(Replica replica, NodeId node) implements LoopEvent {}
 
@@ -104,7 +107,11 @@ public sealed interface LoopEvent {
     /// What stores promise each other changed.
     record SupportChanged() implements LoopEvent {}
 
+    /// The loop passes the probe ahead of the events that are queued.
     record Probed(Probe probe) implements LoopEvent {}
+
+    /// The loop queues this itself, so that no replica times out while its answer waits in the queue.
+    record Tick() implements LoopEvent {}
 
     record ProgressAsked(Promise<List<ReplicaProgress>> promise) implements LoopEvent {}
 

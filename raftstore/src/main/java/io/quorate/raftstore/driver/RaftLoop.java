@@ -13,6 +13,7 @@ import io.quorate.raftstore.raft.message.Snapshot;
 import io.quorate.raftstore.snapshot.SnapshotFiles;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,8 +30,21 @@ import org.jspecify.annotations.Nullable;
 /// One round: take what arrived and step the cores; tick them if it is time; then collect, over all
 /// groups that have something to do, the messages (sent at once) and the writes (handed to the log
 /// writer as one task).
+///
+/// A round is bounded by time, however many groups have work. Events that it does not reach stay
+/// queued, and what concerns many groups is a [ReplicaPass] that goes on in the next round. Probes
+/// are passed between rounds, so a long queue does not cost the store its leases.
 public final class RaftLoop {
     private static final int EVENTS_MAX = 4096;
+
+    /// A round handles events for at most this long, and then advances its passes for as long.
+    private static final long SLICE_NANOS = 5_000_000;
+
+    /// A larger batch of messages is handled in parts, between which a round can end.
+    private static final int GROUPS_PER_EVENT_MAX = 64;
+
+    /// A replica keeps one of the [TickSlots] for at most this many election timeouts.
+    private static final int TIMEOUTS_PER_SLOT_MAX = 2;
 
     /// Every so many ticks the loop looks whether the log can be shortened.
     public static final int TICKS_PER_LOOK_AT_LOG = 10;
@@ -47,14 +61,31 @@ public final class RaftLoop {
     private final EntryCache cache;
     private final long tickNanos;
     private final Mailbox<LoopEvent> mailbox = new Mailbox<>();
+
+    /// The events that have left the mailbox and are not handled yet.
+    private final ArrayDeque<LoopEvent> queued = new ArrayDeque<>();
+
     private final TreeMap<GroupId, Replica> replicas = new TreeMap<>();
     private final List<Replica> dirty = new ArrayList<>();
 
     /// Those that want ticks.
-    private final ArrayList<Replica> awake = new ArrayList<>();
+    private final Set<Replica> awake = new LinkedHashSet<>();
 
-    /// Those that fell asleep with entries in their log. They are woken for each look at it.
+    /// Those that fell asleep with entries in their log. They get a tick with each look at it.
     private final Set<Replica> uncompacted = new LinkedHashSet<>();
+
+    private final TickSlots slots;
+    private final ProgressSurvey survey = new ProgressSurvey(this::allReplicas);
+    private final ReplicaPass tickPass = new ReplicaPass(() -> List.copyOf(awake), this::tick);
+    private final ReplicaPass lookPass =
+            new ReplicaPass(() -> List.copyOf(uncompacted), this::lookAsleep);
+    private final ReplicaPass supportPass = new ReplicaPass(this::allReplicas, this::tellSupport);
+    private final List<ReplicaPass> passes =
+            List.of(supportPass, lookPass, tickPass, survey.pass());
+
+    /// How often the support between stores has changed. A replica is told by its next event, or
+    /// else by `supportPass`.
+    private long supportChanges;
 
     /// The regions whose commit index may be ahead of the one in the log.
     private final Set<Replica> unrecorded = new LinkedHashSet<>();
@@ -81,6 +112,7 @@ public final class RaftLoop {
 
     private long ticks;
     private long nextTickNanos;
+    private boolean isTickQueued;
     private boolean stopping;
     private volatile boolean stopped;
 
@@ -102,6 +134,7 @@ public final class RaftLoop {
         this.forgotten = shared.forgotten();
         this.pacer = new AppendPacer(outgoing, shared.followers());
         this.cache = new EntryCache(config.entryCacheBytesMax());
+        this.slots = new TickSlots(TIMEOUTS_PER_SLOT_MAX * config.electionTicks());
         this.tickNanos = config.tickMillis() * 1_000_000L;
     }
 
@@ -174,10 +207,15 @@ public final class RaftLoop {
     private void runRound(List<LoopEvent> events) {
         events.clear();
         long before = env.clock().nanos();
-        long idleTicks = idleTicks();
+        boolean hasWork = hasWork();
+        long idleTicks = hasWork ? 0 : idleTicks();
         long waitNanos =
-                Math.clamp(
-                        nextTickNanos + idleTicks * tickNanos - before, 0, pacer.waitNanos(before));
+                hasWork
+                        ? 0
+                        : Math.clamp(
+                                nextTickNanos + idleTicks * tickNanos - before,
+                                0,
+                                pacer.waitNanos(before));
         busy.rest(before);
         mailbox.drain(env, events, EVENTS_MAX, waitNanos);
         long woken = env.clock().nanos();
@@ -188,16 +226,43 @@ public final class RaftLoop {
         busy.beginStep(woken);
         writer.beginRound();
         for (LoopEvent event : events) {
-            handle(event);
+            if (event instanceof LoopEvent.Probed) {
+                handle(event);
+            } else {
+                queued.add(event);
+            }
         }
-        long now = env.clock().nanos();
-        if (now - nextTickNanos >= 0) {
-            tick();
-            // Ticks missed while the thread did not run are not made up for: a node that was
-            // suspended must not believe that everybody else was silent.
-            nextTickNanos = now + tickNanos;
+        if (woken - nextTickNanos >= 0 && !isTickQueued && !tickPass.hasWork()) {
+            isTickQueued = true;
+            queued.add(new LoopEvent.Tick());
+        }
+        long now = woken;
+        while (!queued.isEmpty() && now - woken < SLICE_NANOS) {
+            handle(queued.remove());
+            now = env.clock().nanos();
+        }
+        long passesBegan = now;
+        while (now - passesBegan < SLICE_NANOS && advancePasses()) {
+            now = env.clock().nanos();
         }
         finishRound(now);
+    }
+
+    private boolean hasWork() {
+        boolean hasWork = !queued.isEmpty() || slots.canAdmit();
+        for (ReplicaPass pass : passes) {
+            hasWork |= pass.hasWork();
+        }
+        return hasWork;
+    }
+
+    /// Takes one step in each pass, and returns whether any had work.
+    private boolean advancePasses() {
+        boolean hasAdvanced = slots.admitNext(ticks, this::resume);
+        for (ReplicaPass pass : passes) {
+            hasAdvanced |= pass.advance();
+        }
+        return hasAdvanced;
     }
 
     /// How many of the next ticks have nothing to do unless an event arrives.
@@ -235,11 +300,9 @@ public final class RaftLoop {
                 asked.replica().changeMembers(asked);
                 touched(asked.replica());
             }
-            case LoopEvent.Received received -> {
-                for (GroupMessages group : received.groups()) {
-                    deliver(replicas.get(group.group()), to -> to.receive(group));
-                }
-            }
+            case LoopEvent.LeaderWanted(Replica replica) ->
+                    deliver(replica, to -> to.needs().wantLeader());
+            case LoopEvent.Received(List<GroupMessages> groups) -> receive(groups);
             case LoopEvent.Fetched(Replica replica, LogRead read) ->
                     deliver(replica, to -> to.fetched(read));
             case LoopEvent.Written(WriteTask task) -> release(task);
@@ -273,17 +336,29 @@ public final class RaftLoop {
                 of.replica().machineDestroyed();
                 touched(of.replica());
             }
-            case LoopEvent.SupportChanged _ ->
-                    replicas.values().forEach(each -> deliver(each, Replica::supportChanged));
+            case LoopEvent.SupportChanged _ -> {
+                supportChanges++;
+                supportPass.request();
+            }
             case LoopEvent.Probed(Probe probe) -> probe.pass("raft");
-            case LoopEvent.ProgressAsked asked ->
-                    asked.promise()
-                            .complete(replicas.values().stream().map(Replica::progress).toList());
+            case LoopEvent.Tick _ -> beginTick();
+            case LoopEvent.ProgressAsked asked -> survey.ask(asked.promise());
             case LoopEvent.CommitsAsked asked -> {
                 commitsAsked.add(asked.durable());
                 commitsDueTick = ticks + 2;
             }
             case LoopEvent.Stop _ -> stopping = true;
+        }
+    }
+
+    private void receive(List<GroupMessages> groups) {
+        int count = Math.min(groups.size(), GROUPS_PER_EVENT_MAX);
+        if (count < groups.size()) {
+            queued.addFirst(new LoopEvent.Received(groups.subList(count, groups.size())));
+        }
+        for (int i = 0; i < count; i++) {
+            GroupMessages group = groups.get(i);
+            deliver(replicas.get(group.group()), to -> to.receive(group));
         }
     }
 
@@ -294,10 +369,19 @@ public final class RaftLoop {
         if (replica == null) {
             return;
         }
-        if (!replica.isLeaving()) {
+        if (beginStep(replica)) {
             event.accept(replica);
         }
         touched(replica);
+    }
+
+    /// Prepares a replica for a step, and returns whether it still takes part in its group.
+    private boolean beginStep(Replica replica) {
+        env.tasks().noteStep();
+        if (!replica.isLeaving()) {
+            replica.supportChanged(supportChanges);
+        }
+        return !replica.isLeaving();
     }
 
     private void release(WriteTask task) {
@@ -328,6 +412,7 @@ public final class RaftLoop {
         awake.remove(replica);
         uncompacted.remove(replica);
         unrecorded.remove(replica);
+        slots.remove(replica);
         forgotten.accept(replica);
     }
 
@@ -348,34 +433,101 @@ public final class RaftLoop {
         env.tasks().start("drop-snapshot", () -> files.deleteWithdrawn(key));
     }
 
-    private void tick() {
-        ticks++;
-        boolean look = ticks % TICKS_PER_LOOK_AT_LOG == 0;
-        awake.removeIf(this::fallAsleep);
-        if (look) {
-            uncompacted.forEach(this::touched);
-            uncompacted.clear();
-        }
-        for (Replica replica : List.copyOf(awake)) {
-            deliver(replica, to -> to.tick(config.electionTicks()));
-            if (look) {
-                deliver(replica, Replica::look);
+    private List<Replica> allReplicas() {
+        return List.copyOf(replicas.values());
+    }
+
+    private void tellSupport(Replica replica) {
+        if (beginStep(replica)) {
+            markDirty(replica);
+            if (!replica.core().isQuiet() || slots.isWaiting(replica)) {
+                wake(replica);
             }
         }
     }
 
+    /// Ticks missed while the thread did not run are not made up for: a node that was suspended
+    /// must not believe that everybody else was silent.
+    private void beginTick() {
+        isTickQueued = false;
+        nextTickNanos = env.clock().nanos() + tickNanos;
+        ticks++;
+        tickPass.request();
+        if (isLookDue()) {
+            lookPass.request();
+        }
+    }
+
+    private boolean isLookDue() {
+        return ticks % TICKS_PER_LOOK_AT_LOG == 0;
+    }
+
+    private void tick(Replica replica) {
+        beginStep(replica);
+        slots.update(replica, ticks);
+        if (fallAsleep(replica)) {
+            if (replica.hasLogToCompact() && uncompacted.add(replica) && isLookDue()) {
+                lookAsleep(replica);
+            }
+            return;
+        }
+        replica.tick(config.electionTicks());
+        if (isLookDue()) {
+            replica.look();
+        }
+        markDirty(replica);
+    }
+
     private boolean fallAsleep(Replica replica) {
-        boolean isAsleep = replica.fallAsleep();
-        if (isAsleep && replica.hasLogToCompact()) {
-            uncompacted.add(replica);
+        boolean isAsleep = replica.fallAsleep(slots.isWaiting(replica));
+        if (isAsleep) {
+            awake.remove(replica);
         }
         return isAsleep;
     }
 
+    /// Looks at the log of a replica without waking it. One that waits for a slot is left out: it
+    /// wakes before it falls asleep for good.
+    private void lookAsleep(Replica replica) {
+        if (awake.contains(replica)
+                || slots.isWaiting(replica)
+                || !beginStep(replica)
+                || !replica.hasLogToCompact()) {
+            uncompacted.remove(replica);
+            return;
+        }
+        slots.update(replica, ticks);
+        if (!slots.isWaiting(replica)) {
+            replica.tick(config.electionTicks());
+            replica.look();
+        }
+        markDirty(replica);
+    }
+
+    /// Makes up for the ticks that a replica has missed without a slot, until it has something to send.
+    private void resume(Replica replica, long missedTicks) {
+        long ticksMax = 1 + Math.min(missedTicks, 2L * config.electionTicks());
+        deliver(
+                replica,
+                to -> {
+                    for (int i = 0; i < ticksMax && !to.core().hasReady(); i++) {
+                        to.tick(config.electionTicks());
+                    }
+                });
+    }
+
     private void touched(Replica replica) {
+        markDirty(replica);
+        wake(replica);
+    }
+
+    private void markDirty(Replica replica) {
         if (replica.markDirty()) {
             dirty.add(replica);
         }
+    }
+
+    private void wake(Replica replica) {
         if (replica.wake()) {
             awake.add(replica);
         }
@@ -384,7 +536,16 @@ public final class RaftLoop {
     private void finishRound(long nowNanos) {
         WriteTask task = new WriteTask(this);
         for (Replica replica : dirty) {
-            replica.work(taskFor(replica, task));
+            beginStep(replica);
+            if (replica.work(taskFor(replica, task))) {
+                wake(replica);
+                replica.needs().hadOutput();
+                slots.noteOutput(replica, ticks);
+            }
+            slots.update(replica, ticks);
+            if (slots.isWaiting(replica)) {
+                fallAsleep(replica);
+            }
             if (replica.hasUnrecordedCommit()) {
                 unrecorded.add(replica);
             }
@@ -439,8 +600,9 @@ public final class RaftLoop {
     private void closeAll() {
         stopped = true;
         commitsAsked.forEach(durable -> durable.complete(false));
-        List<LoopEvent> late = new ArrayList<>();
-        while (mailbox.drain(env, late, EVENTS_MAX, 0) > 0) {
+        survey.close();
+        List<LoopEvent> late = new ArrayList<>(queued);
+        while (mailbox.drain(env, late, EVENTS_MAX, 0) > 0 || !late.isEmpty()) {
             for (LoopEvent event : late) {
                 switch (event) {
                     case LoopEvent.Proposed proposed -> proposed.replica().propose(proposed);
@@ -460,6 +622,8 @@ public final class RaftLoop {
                     case LoopEvent.TransferAsked _,
                             LoopEvent.TransferOffered _,
                             LoopEvent.ReelectionAsked _,
+                            LoopEvent.LeaderWanted _,
+                            LoopEvent.Tick _,
                             LoopEvent.EvictionAsked _,
                             LoopEvent.Received _,
                             LoopEvent.Fetched _,

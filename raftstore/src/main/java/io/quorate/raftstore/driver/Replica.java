@@ -63,7 +63,7 @@ public final class Replica implements Comparable<Replica> {
     private static final Logger logger = LoggerFactory.getLogger(Replica.class);
 
     private final GroupId id;
-    private final @Nullable NodeId eager;
+    private final TickNeeds needs;
     private final StateMachine stateMachine;
     private final RaftLoop loop;
     private final Applier applier;
@@ -105,7 +105,9 @@ public final class Replica implements Comparable<Replica> {
     /// The grounds of the lease that the handle has.
     private @Nullable LeaseGrounds leaseGrounds;
 
-    private int ticksSinceOpened;
+    /// How many of its loop's changes of support the core has been told of.
+    private long supportChangesSeen;
+
     private boolean dirty;
     private boolean awake;
     private volatile long appliedIndex;
@@ -142,7 +144,7 @@ public final class Replica implements Comparable<Replica> {
             Surroundings around,
             Opening opening) {
         this.id = id;
-        this.eager = eager;
+
         this.stateMachine = stateMachine;
         this.loop = loop;
         this.applier = applier;
@@ -150,6 +152,7 @@ public final class Replica implements Comparable<Replica> {
         this.log = opening.log();
         this.foundIndex = log.lastIndex();
         this.raft = opening.raft();
+        this.needs = new TickNeeds(raft, eager);
         this.proposer = new Proposer(raft, around.metrics());
         this.membership = new ReplicaMembers(id, raft, around.env().network());
         this.compaction =
@@ -280,19 +283,33 @@ public final class Replica implements Comparable<Replica> {
     }
 
     /// Whether ticks can be left out until something happens; notes it if so.
-    boolean fallAsleep() {
+    ///
+    /// @param awaitsSlot whether the core gets no ticks anyway
+    boolean fallAsleep(boolean awaitsSlot) {
         boolean isIdle =
                 switch (state) {
-                    case Running _ ->
-                            raft.isQuiet()
-                                    && !reads.isAsking()
-                                    && membership.isSettled()
-                                    && !catchUp.hasTurn();
+                    case Running _ -> (awaitsSlot || raft.isQuiet()) && ticksOnlyCore();
                     case Installing _ -> false;
                     case Leaving _ -> true;
                 };
-        awake &= !isIdle;
-        return !awake;
+        if (isIdle) {
+            awake = false;
+            needs.fellAsleep();
+        }
+        return isIdle;
+    }
+
+    private boolean ticksOnlyCore() {
+        return !reads.isAsking() && membership.isSettled() && !catchUp.hasTurn();
+    }
+
+    TickNeeds needs() {
+        return needs;
+    }
+
+    /// Whether [TickSlots] may withhold this replica's ticks. All else waits for the oracle's group.
+    boolean mayAwaitSlot() {
+        return !isOracle() && state instanceof Running && ticksOnlyCore();
     }
 
     /// Whether a [#look] may yet shorten the log.
@@ -300,14 +317,14 @@ public final class Replica implements Comparable<Replica> {
         return !isLeaving() && !compaction.isDone();
     }
 
-    /// Tells the core that the support between stores has changed.
-    void supportChanged() {
-        raft.supportChanged();
+    /// Tells the core that the support between stores has changed, unless it knows of that many changes.
+    void supportChanged(long changes) {
+        if (supportChangesSeen != changes) {
+            supportChangesSeen = changes;
+            raft.supportChanged();
+        }
     }
 
-    /// One tick. The first of the voters tries to lead as soon as the group is opened, so that a new
-    /// group need not wait for an election timeout; pre-votes make that harmless where there is a
-    /// leader.
     void tick(int eagerTicks) {
         raft.tick();
         if (transfers.isReelectionDue(raft.hasLostLeaseToTransfer(), hasNoWriteInFlight())) {
@@ -318,15 +335,7 @@ public final class Replica implements Comparable<Replica> {
             raft.readIndex(reads.lastAsked());
         }
         joining.tick();
-        if (ticksSinceOpened < eagerTicks) {
-            ticksSinceOpened++;
-            if (raft.leader() == Raft.NONE
-                    && raft.role() != RaftRole.CANDIDATE
-                    && eager != null
-                    && eager.value() == raft.id()) {
-                raft.campaign();
-            }
-        }
+        needs.tick(eagerTicks);
     }
 
     void receive(GroupMessages batch) {
@@ -561,18 +570,21 @@ public final class Replica implements Comparable<Replica> {
     }
 
     /// Ends a round: gives the core the new requests, hands on its output, and publishes the replica's status.
-    void work(WriteTask task) {
+    /// Returns whether the core had output.
+    boolean work(WriteTask task) {
         dirty = false;
         if (state instanceof Leaving leaving) {
             continueLeaving(leaving, task);
-            return;
+            return false;
         }
         writes.destroyPredecessor(raft, task);
         if (!isInstalling()) {
             moving.write(task);
         }
         submitRequests();
+        boolean hasOutput = false;
         while (raft.hasReady()) {
+            hasOutput = true;
             handOn(raft.ready(), task);
         }
         log.dropFetched();
@@ -592,6 +604,7 @@ public final class Replica implements Comparable<Replica> {
             loop.apply(new Applier.Work.AskDurable(this));
         }
         handle.show(currentStatus());
+        return hasOutput;
     }
 
     /// Gives the core the proposals and reads of this round.

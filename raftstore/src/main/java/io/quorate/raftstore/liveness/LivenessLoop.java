@@ -8,6 +8,7 @@ import io.quorate.common.env.Tasks;
 import io.quorate.common.internal.Cadence;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ public final class LivenessLoop {
 
     private final Store store;
     private final Pace pace;
+    private final LongAdder stalls;
 
     private final Mailbox<Event> mailbox = new Mailbox<>();
     private boolean stopping;
@@ -80,6 +82,7 @@ public final class LivenessLoop {
                         env.random()::nextLong,
                         new Sender());
         this.pace = liveness.pace();
+        this.stalls = env.metrics().counter("quorate_raftstore_lease_stalls_total");
         env.network()
                 .listen(
                         SupportMessage.TOPIC,
@@ -160,6 +163,7 @@ public final class LivenessLoop {
 
     private void reportStall(String thread, long nanos) {
         if (nanos >= times.countedNanos()) {
+            stalls.increment();
             log.warn(
                     "a stall has cost this node its leases thread={} millis={}",
                     thread,

@@ -57,12 +57,13 @@ final class Routing {
         return null;
     }
 
-    /// For a replica that does not serve: who might.
+    /// Returns who might serve instead of this replica. If nobody does, the region's election becomes urgent.
     RegionError notLeading() {
         GroupStatus status = group.status();
         if (node.equals(status.leader())) {
             return new RegionError.ServerBusy("the new leader is not ready yet");
         }
+        group.wantLeader();
         return new RegionError.NotLeader(status.leader());
     }
 }
