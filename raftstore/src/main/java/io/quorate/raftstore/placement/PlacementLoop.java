@@ -18,6 +18,7 @@ import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.health.HealthMonitor;
 import io.quorate.raftstore.health.Heartbeats;
+import io.quorate.raftstore.internal.CacheMisses;
 import io.quorate.raftstore.internal.ClusterHealth.Fault;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.PlacementRule;
@@ -416,6 +417,7 @@ public final class PlacementLoop {
                                 nowNanos,
                                 env.resourceUse(),
                                 store.applyNanos(),
+                                1_000 * CacheMisses.waitedMicros(env).sum(),
                                 env.tasks().loopCpuNanos(),
                                 store.statements(),
                                 meter.total()),

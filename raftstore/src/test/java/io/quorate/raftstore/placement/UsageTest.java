@@ -32,6 +32,7 @@ class UsageTest {
     private long cpuNanos;
     private long readNanos;
     private long applyNanos;
+    private long missNanos;
     private Usage usage = read(0);
 
     @Test
@@ -77,6 +78,19 @@ class UsageTest {
         assertThat(run(30, 10, 10, 0, 90).isShort()).isTrue();
         assertThat(usage.disk()).isEqualTo(90);
         assertThat(usage.ofLeaders()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 30, false", "8, 60, true", "1, 600, false"})
+    void onlyManyMissesForLongMakeANodeShort(int inFlight, int seconds, boolean isShort) {
+        run(60, 10, 10, 0, 0);
+        for (int second = 0; second < seconds; second++) {
+            missNanos += inFlight * 100 * PERCENT_NANOS;
+            run(1, 10, 10, 0, 0);
+        }
+
+        assertThat(usage.isShort()).isEqualTo(isShort);
+        assertThat(usage.isShortOfReads()).isEqualTo(isShort);
     }
 
     @Test
@@ -129,7 +143,8 @@ class UsageTest {
     private Usage read(int host) {
         ResourceUse machine = new ResourceUse(1, PROCESSORS, cpuNanos, host / 100.0, readNanos);
         return meter.add(
-                new UsageMeter.Reading(nanos, machine, applyNanos, Map.copyOf(loopNanos), 0, 0),
+                new UsageMeter.Reading(
+                        nanos, machine, applyNanos, missNanos, Map.copyOf(loopNanos), 0, 0),
                 true,
                 0);
     }

@@ -1,9 +1,11 @@
 package io.quorate.region.disk;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Clock;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
+import io.quorate.raftstore.internal.CacheMisses;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -51,6 +53,8 @@ public final class DiskReads {
     private final LongAdder readCount;
     private final LongAdder readMicros;
     private final LongAdder cacheHits;
+    private final LongAdder missMicros;
+    private final Clock clock;
     private final AtomicInteger handedOver = new AtomicInteger();
     private volatile boolean areSlow;
 
@@ -67,6 +71,8 @@ public final class DiskReads {
 
     public DiskReads(Env env) {
         pool = new ReaderPool(env);
+        clock = env.clock();
+        missMicros = CacheMisses.waitedMicros(env);
         slotCount = env.tasks().processors();
         slots = new AtomicIntegerArray((slotCount + 1) * STRIDE);
         readCount = env.metrics().counter("quorate_region_disk_reads_total");
@@ -121,12 +127,20 @@ public final class DiskReads {
         int parts = Math.min(items.size(), BATCH_THREADS_MAX);
         Batch batch = new Batch(parts, whenEnded);
         boolean isBulk = Priority.current().isBulk();
+        boolean isMiss = areSlow && !isBulk;
         handedOver.addAndGet(parts);
         for (int i = 0; i < parts; i++) {
             List<T> part = items.subList(i * items.size() / parts, (i + 1) * items.size() / parts);
-            pool.submit(() -> batch.run(() -> read.accept(part)), isBulk);
+            Runnable reading = () -> read.accept(part);
+            pool.submit(() -> batch.run(isMiss ? () -> timeMiss(reading) : reading), isBulk);
         }
         batch.await();
+    }
+
+    private void timeMiss(Runnable read) {
+        long beganNanos = clock.nanos();
+        read.run();
+        missMicros.add((clock.nanos() - beganNanos) / 1_000);
     }
 
     /// Counts what the engine has read since the last sample, and decides whether reads are slow.

@@ -8,11 +8,11 @@ import io.quorate.common.codec.OneByte;
 ///
 /// @param processorSet equal for nodes that run on the same processors
 /// @param cpu the recent use of its processors by its own process
-/// @param disk the recent use of its storage, by reads or by applying entries, whichever is greater
+/// @param disk the recent use of its storage, by reads, by cache misses or by applying entries, whichever is greatest
 /// @param recent of its scarcest resource, including what other processes take of its processors
 /// @param sustained likewise
 /// @param ofLeaders the sustained use of what moves with leaders: its own processor time, its busiest event loop or Raft loop, and disk reads
-/// @param isShort whether it has been short of capacity for ten rounds
+/// @param isShort whether it has been short of capacity for ten rounds, or of cache for sixty
 /// @param hasAmpleRoom whether its disk has room for more than its share of replicas
 /// @param meanLoad [Greeting.Stats#load] over the last 30 rounds, rounded up
 /// @param pinnedLoad the part of its present load that is in groups placed by hand
@@ -41,6 +41,12 @@ public record Usage(
 
     /// A node that is short hands over leaders until it is down to this.
     public static final int RELIEVED = 60;
+
+    /// Whether reads may be what this node is short of: its storage is busy, and so is something that
+    /// moves with its leaders.
+    public boolean isShortOfReads() {
+        return isShort && disk >= SHORT && ofLeaders >= SHORT;
+    }
 
     public boolean sharesProcessorsWith(Usage other) {
         return processorSet == other.processorSet;

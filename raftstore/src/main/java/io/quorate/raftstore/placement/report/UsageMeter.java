@@ -15,6 +15,14 @@ public final class UsageMeter {
     private static final int RECENT_ROUNDS = 5;
     private static final int STEADY_ROUNDS = 10;
     private static final int KEPT_ROUNDS = 30;
+
+    /// Cache misses make a node short only over this many rounds, since a cache that fills misses too.
+    private static final int MISSING_ROUNDS = 60;
+
+    /// This many slow reads in flight count as full use of the cache. The disk could serve more, but
+    /// requests then wait for data that other nodes have room to cache. One scan has fewer.
+    private static final int MISSES_IN_FLIGHT_MAX = 5;
+
     private static final double NANOS_PER_SECOND = 1e9;
 
     /// On a host that others keep busy, a node that uses less than this percentage has nothing worth moving.
@@ -31,6 +39,7 @@ public final class UsageMeter {
     private @Nullable Reading last;
 
     /// @param applyNanos for how long an applier has been busy so far
+    /// @param missNanos the time so far of slow reads for requests
     /// @param loopNanos the CPU time so far of each loop, by its name
     /// @param statements of SQL clients so far
     /// @param load as [Greeting.Stats#load]
@@ -38,6 +47,7 @@ public final class UsageMeter {
             long atNanos,
             ResourceUse machine,
             long applyNanos,
+            long missNanos,
             Map<String, Long> loopNanos,
             long statements,
             long load) {}
@@ -48,53 +58,63 @@ public final class UsageMeter {
             double hostCpu,
             double loop,
             double reads,
+            double misses,
             double apply,
             double statements,
             long load) {
         double ofLeaders() {
-            return Math.max(Math.max(cpu, loop), reads);
+            return Math.max(Math.max(cpu, loop), Math.max(reads, misses));
         }
 
         double disk() {
-            return Math.max(reads, apply);
+            return Math.max(Math.max(reads, misses), apply);
         }
 
-        double own() {
-            return Math.max(ofLeaders(), disk());
+        double ownBesideMisses() {
+            return Math.max(Math.max(cpu, loop), Math.max(reads, apply));
+        }
+
+        double scarcestBesideMisses() {
+            return Math.max(ownBesideMisses(), hostCpu);
         }
 
         double scarcest() {
-            return Math.max(own(), hostCpu);
+            return Math.max(scarcestBesideMisses(), misses);
         }
     }
 
     public Usage add(Reading reading, boolean hasAmpleRoom, long pinnedLoad) {
         if (last != null && reading.atNanos() > last.atNanos()) {
             samples.addFirst(between(last, reading));
-            if (samples.size() > KEPT_ROUNDS) {
+            if (samples.size() > MISSING_ROUNDS) {
                 samples.removeLast();
             }
         }
         last = reading;
-        int recent = recent(Sample::scarcest);
+
         return new Usage(
                 reading.machine().processorSet(),
                 reading.machine().processors(),
                 recent(Sample::cpu),
                 recent(Sample::disk),
-                recent,
+                recent(Sample::scarcest),
                 sustained(Sample::scarcest),
                 sustained(Sample::ofLeaders),
-                recent >= Usage.SHORT
-                        && samples.size() >= STEADY_ROUNDS
-                        && mean(STEADY_ROUNDS, Sample::scarcest) >= Usage.SHORT
-                        && recent(Sample::own) >= OWN_USE_MIN,
+                isShort(MISSING_ROUNDS, Sample::misses)
+                        || (isShort(STEADY_ROUNDS, Sample::scarcestBesideMisses)
+                                && recent(Sample::ownBesideMisses) >= OWN_USE_MIN),
                 hasAmpleRoom,
                 (long) Math.ceil(mean(KEPT_ROUNDS, Sample::load)),
                 pinnedLoad,
                 Math.round(mean(KEPT_ROUNDS, Sample::statements)),
                 samples.stream().limit(STEADY_ROUNDS).filter(each -> each.statements() > 0).count()
                         == STEADY_ROUNDS);
+    }
+
+    private boolean isShort(int rounds, ToDoubleFunction<Sample> measure) {
+        return recent(measure) >= Usage.SHORT
+                && samples.size() >= rounds
+                && mean(rounds, measure) >= Usage.SHORT;
     }
 
     /// The disk is the limit once as many reads are in flight as the node allows.
@@ -109,6 +129,7 @@ public final class UsageMeter {
                 percent(
                         machine.diskReadNanos() - before.machine().diskReadNanos(),
                         nanos * ResourceUse.DISK_READS_MAX),
+                percent(now.missNanos() - before.missNanos(), nanos * MISSES_IN_FLIGHT_MAX),
                 percent(
                         Math.max(
                                 now.applyNanos() - before.applyNanos(),

@@ -48,6 +48,10 @@ public final class Home {
     private long candidateSinceRound;
     private long pausedUntilRound;
     private final Map<NodeId, Admission> admitted = new TreeMap<>();
+    private final CacheHold hold = new CacheHold();
+
+    /// The nodes that told their usage in the last round.
+    private List<Sight> lastLive = List.of();
 
     /// Where leaders are to be.
     ///
@@ -72,6 +76,8 @@ public final class Home {
                 roster.nodes().values().stream()
                         .filter(each -> each.isLive() && each.stats().usage() != null)
                         .toList();
+        lastLive = live;
+        hold.round(meanLoadOf(live));
         choose(roster, live);
         Sight home = roster.sightOf(node);
         if (!roster.mayLead(home) || home.stats().usage() == null) {
@@ -88,6 +94,9 @@ public final class Home {
     public void spread() {
         admitted.clear();
         pausedUntilRound = rounds + SPREAD_ROUNDS;
+        if (lastLive.stream().anyMatch(each -> usage(each).isShortOfReads())) {
+            hold.begin(meanLoadOf(lastLive));
+        }
     }
 
     private void choose(Roster roster, List<Sight> live) {
@@ -139,7 +148,7 @@ public final class Home {
                 eligible.stream().filter(each -> each.isUsable() && each.isSteady()).toList();
         long groups = sum(live, each -> each.stats().leaders());
         long load = sum(live, each -> each.stats().load());
-        long meanLoad = sum(live, each -> usage(each).meanLoad());
+        long meanLoad = meanLoadOf(live);
         for (Sight other : steady) {
             boolean leadsMost =
                     other.stats().load() >= Math.max(RATE_MIN, load / 2 + 1)
@@ -196,7 +205,7 @@ public final class Home {
             }
         }
         return 3 * pinned <= sum(live, each -> each.stats().load())
-                && (isOneHost || usage(home).sustained() + added < Usage.GATHERED_MAX);
+                && (isOneHost || canGather(usage(home).sustained() + added));
     }
 
     /// Whether some rule wants leaders in the node's zone, and not in the home's.
@@ -230,7 +239,7 @@ public final class Home {
         for (Sight other : others) {
             double added = useOfLeaders(other, home, groups);
             if (sharesProcessors(home, other)
-                    || (rounds >= pausedUntilRound && use + added < Usage.GATHERED_MAX)) {
+                    || (rounds >= pausedUntilRound && canGather(use + added))) {
                 admitted.put(idOf(other), new Admission(added, rounds));
                 use += added;
             }
@@ -248,6 +257,15 @@ public final class Home {
         double movable = load == 0 ? 1 : (double) movableLoad(other) / (double) load;
         int use = home.stats().replicas() >= groups ? usage.ofLeaders() : usage.sustained();
         return usage.scaledTo(usage(home), movable * use);
+    }
+
+    /// @param use what the home's would be afterwards
+    private boolean canGather(double use) {
+        return use < Usage.GATHERED_MAX && !hold.isInForce();
+    }
+
+    private static long meanLoadOf(List<Sight> nodes) {
+        return sum(nodes, each -> usage(each).meanLoad());
     }
 
     private static long movableLoad(Sight node) {
