@@ -501,7 +501,9 @@ public final class RaftLoop {
             replica.tick(config.electionTicks());
             replica.look();
         }
-        markDirty(replica);
+        if (replica.core().hasReady()) {
+            markDirty(replica);
+        }
     }
 
     /// Makes up for the ticks that a replica has missed without a slot, until it has something to send.
