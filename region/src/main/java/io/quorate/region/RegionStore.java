@@ -47,6 +47,8 @@ import io.quorate.region.closed.TimestampCloser;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.expiry.HistoryExpiry;
+import io.quorate.region.expiry.StoreFence;
+import io.quorate.region.internal.CollectionSurvey;
 import io.quorate.region.internal.OverdueNotices;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
@@ -73,6 +75,7 @@ import io.quorate.region.route.RegionDirectory;
 import io.quorate.region.route.RegionServices;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.tso.internal.SafePoints;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,7 +179,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         ReplicaMetrics.of(env.metrics()),
                         new OverdueNotices(),
                         new AtomicLong());
-        expiry = new HistoryExpiry(context, this::shrank);
+        expiry = new HistoryExpiry(context, replicas.values(), this::shrank);
         env.metrics()
                 .gauge(
                         "quorate_region_sweep_lag_seconds",
@@ -254,6 +257,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         network.serve(RegionServices.READ_INDEX, (_, request) -> readIndex(request));
         QuietRegions quiet = new QuietRegions(context, replicas);
         network.serve(RegionServices.CLOSE, (_, request) -> quiet.close(request));
+        network.serve(CollectionSurvey.SERVICE, (_, marks) -> survey(marks));
         network.serve(RegionServices.STATUS, (_, range) -> status(range));
         network.serve(
                 SizeEstimates.SERVICE,
@@ -609,6 +613,14 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         closed = true;
         maintenance.close();
         engine.stopWaiting();
+    }
+
+    private CollectionSurvey survey(SafePoints.Marks marks) {
+        if (closed) {
+            return new CollectionSurvey(List.of(), List.of());
+        }
+        expiry.announce(marks.collected());
+        return new StoreFence(context, replicas.values()).raise(marks.safePoint());
     }
 
     private void collected(RegionId region) {

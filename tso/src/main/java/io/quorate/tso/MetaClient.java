@@ -3,6 +3,7 @@ package io.quorate.tso;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
@@ -11,6 +12,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.RunningTime;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Map;
 
 /// The cluster's metadata as one node sees it.
 final class MetaClient implements ClusterMeta, ClusterClock {
+    private final Env env;
     private final NodeId node;
     private final NodeDirectory directory;
     private final ClusterNodes membership;
@@ -32,6 +35,7 @@ final class MetaClient implements ClusterMeta, ClusterClock {
             OracleChannel channel,
             LockAuthority lockAuthority,
             PeerClocks clocks) {
+        this.env = env;
         this.clocks = clocks;
         this.node = env.node();
         this.directory = directory;
@@ -118,6 +122,18 @@ final class MetaClient implements ClusterMeta, ClusterClock {
         TsoReply reply = channel.ask(new TsoRequest.ReadClockHistory());
         if (reply instanceof TsoReply.History(ClockHistory history)) {
             return history;
+        }
+        throw unexpected(reply);
+    }
+
+    @Override
+    public RunningTime runningTime() {
+        if (!ClusterFeature.STORED_COLLECTION.isActive(env)) {
+            return RunningTime.of(history());
+        }
+        TsoReply reply = channel.ask(new TsoRequest.ReadRunningTime());
+        if (reply instanceof TsoReply.Running(RunningTime time)) {
+            return time;
         }
         throw unexpected(reply);
     }

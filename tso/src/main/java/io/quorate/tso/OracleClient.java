@@ -13,6 +13,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.batch.SpareTimestamps;
 import io.quorate.tso.internal.OracleContact;
+import io.quorate.tso.internal.SafePoints;
 import io.quorate.tso.oracle.LeaseGrace;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// The oracle as the threads of one node see it: one request is in flight, and it fetches timestamps
 /// for everybody who came before it left. Where the oracle is on this node, each draws his own: waiting
 /// for each other would cost more.
-final class OracleClient implements TimestampOracle, OracleContact {
+final class OracleClient implements TimestampOracle, OracleContact, SafePoints {
     private static final int CALLERS_MAX = 10_000;
     private static final int STEP = 2;
 
@@ -43,6 +44,8 @@ final class OracleClient implements TimestampOracle, OracleContact {
 
     /// The greatest value this node was given or told of, without the spares that are left.
     private final AtomicLong last = new AtomicLong();
+
+    private final AtomicLong safePoint = new AtomicLong();
 
     /// The rounds that have failed since the last answer.
     private final AtomicInteger failedRounds = new AtomicInteger();
@@ -143,6 +146,25 @@ final class OracleClient implements TimestampOracle, OracleContact {
         spares.discardUpTo(timestamp);
     }
 
+    @Override
+    public Timestamp knownSafePoint() {
+        return new Timestamp(safePoint.get());
+    }
+
+    @Override
+    public void learn(Timestamp stored) {
+        if (stored.value() > safePoint.get()) {
+            safePoint.accumulateAndGet(stored.value(), Math::max);
+        }
+    }
+
+    @Override
+    public Marks raise(Marks marks) {
+        TsoReply reply = channel.ask(new TsoRequest.RaiseMarks(marks));
+        Check.that(reply instanceof TsoReply.MarksRaised, "raised the marks, told %s", reply);
+        return ((TsoReply.MarksRaised) reply).marks();
+    }
+
     private Drawn drawWithSpares(int callers) {
         long askedNanos = env.clock().bootNanos();
         int spareCount = spares.nextCount();
@@ -180,6 +202,10 @@ final class OracleClient implements TimestampOracle, OracleContact {
         Check.that((first & 1) == 0, "the oracle hands out even values, not %s", first);
         Check.that(first > before, "timestamps grow, but %s follows %s", first, before);
         last.accumulateAndGet(first + (long) STEP * (callers - 1), Math::max);
+        Timestamp stored = range.safePoint();
+        if (stored != null) {
+            learn(stored);
+        }
         answered.accept(range.first());
         return new Drawn.Range(first);
     }

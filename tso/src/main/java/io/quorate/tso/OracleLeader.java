@@ -14,6 +14,7 @@ import io.quorate.raftstore.api.ReadResult;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.internal.SafePoints;
 import io.quorate.tso.meta.MetaCommand;
 import io.quorate.tso.meta.MetaResult;
 import io.quorate.tso.nodes.DirectoryClaims;
@@ -90,10 +91,10 @@ final class OracleLeader {
             case TsoRequest.AllocateIds(int count) -> ids(count);
             case TsoRequest.RenewSchemaLease(NodeId node, long version) -> {
                 TsoReply now = timestamps(1);
-                if (now instanceof TsoReply.Timestamps(Timestamp first, _)) {
+                if (now instanceof TsoReply.Timestamps(Timestamp first, _, _)) {
                     aged(first);
                 }
-                yield now instanceof TsoReply.Timestamps(Timestamp first, _)
+                yield now instanceof TsoReply.Timestamps(Timestamp first, _, _)
                         ? agree(
                                 new MetaCommand.GrantLease(
                                         node,
@@ -106,7 +107,7 @@ final class OracleLeader {
             }
             case TsoRequest.RaiseMinimumSchemaVersion(long version) -> {
                 TsoReply now = timestamps(1);
-                yield now instanceof TsoReply.Timestamps(Timestamp first, _)
+                yield now instanceof TsoReply.Timestamps(Timestamp first, _, _)
                         ? agree(new MetaCommand.RaiseMinimumVersion(version, aged(first)))
                         : now;
             }
@@ -120,6 +121,10 @@ final class OracleLeader {
             case TsoRequest.ReadMap() ->
                     surelyLeads() ? new TsoReply.CurrentMap(directory.map()) : notLeader();
             case TsoRequest.ReadClockHistory() -> clockHistory();
+            case TsoRequest.ReadRunningTime() ->
+                    surelyLeads() ? new TsoReply.Running(replica.runningTime()) : notLeader();
+            case TsoRequest.RaiseMarks(SafePoints.Marks marks) ->
+                    agree(new MetaCommand.RaiseMarks(marks));
             case TsoRequest.AdvancePast(long millis) -> advancePast(millis);
         };
     }
@@ -198,7 +203,8 @@ final class OracleLeader {
     private TsoReply advancePast(long millis) {
         replica.term().skipTo(millis + 1);
         TsoReply reply = timestamps(1);
-        return reply instanceof TsoReply.Timestamps(Timestamp first, _) && first.millis() <= millis
+        return reply instanceof TsoReply.Timestamps(Timestamp first, _, _)
+                        && first.millis() <= millis
                 ? new TsoReply.TryAgain("leadership was lost")
                 : reply;
     }
@@ -226,7 +232,7 @@ final class OracleLeader {
                         limit.raise(granted, wantedLimitMillis);
                     }
                     timestampsCounter.add(count);
-                    return new TsoReply.Timestamps(first, count);
+                    return new TsoReply.Timestamps(first, count, replica.safePoint());
                 }
                 case Allocation.NeedsLimit(long needing, long wantedLimitMillis) -> {
                     Boolean raised =
@@ -296,6 +302,7 @@ final class OracleLeader {
             case MetaResult.LeaseRefused(long minimum) -> new TsoReply.LeaseRefused(minimum);
             case MetaResult.OldLeases old -> new TsoReply.OldLeases(old.leases());
             case MetaResult.Claims(DirectoryClaims claims) -> new TsoReply.Claims(claims);
+            case MetaResult.MarksRaised(SafePoints.Marks marks) -> new TsoReply.MarksRaised(marks);
             case MetaResult.Released() -> new TsoReply.Released();
             case MetaResult.NodesChanged(NodeOutcome outcome) -> new TsoReply.NodesChanged(outcome);
             case MetaResult.LimitRaised _ -> throw Check.unreachable("no node asks for the limit");

@@ -8,8 +8,10 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.internal.RunningTime;
 import io.quorate.tso.meta.MetaStateMachine;
 import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.oracle.LeaderTerm;
@@ -61,6 +63,17 @@ final class OracleReplica {
     /// As of the entries applied here.
     ClockHistory clockHistory() {
         return life.machine.clockHistory();
+    }
+
+    /// As of the entries applied here.
+    RunningTime runningTime() {
+        return life.machine.runningTime();
+    }
+
+    /// As of the entries applied here; null while none is stored.
+    @Nullable Timestamp safePoint() {
+        Timestamp stored = life.machine.safePoint();
+        return stored.equals(Timestamp.ZERO) ? null : stored;
     }
 
     /// As of the entries applied here.

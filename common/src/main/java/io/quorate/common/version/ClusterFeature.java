@@ -25,6 +25,8 @@ public enum ClusterFeature {
     BUILD_DISK_SPACE(7, "a report of the free disk space beside a build's runs"),
     CARRIED_VALUES(7, "a log entry with the long values that its replicas would read"),
     BLOCK_COUNTS(7, "a call whose handler counts the blocks that it reads"),
+    STORED_COLLECTION(
+            7, "a record of garbage collection's safe point, running time or dropped rows"),
     ;
 
     private final int since;

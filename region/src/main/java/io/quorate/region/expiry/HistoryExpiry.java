@@ -8,13 +8,17 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.layout.Generation;
 import io.quorate.region.layout.VersionEngine;
+import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.replica.state.StoreData;
+import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,21 +42,33 @@ public final class HistoryExpiry {
     private final Env env;
     private final StoreData store;
     private final VersionEngine engine;
+    private final Collection<RegionReplica> replicas;
     private final ObjLongConsumer<KeyRange> shrunk;
     private final Mailbox<Boolean> notices = new Mailbox<>();
     private volatile Tasks.@Nullable Task task;
     private volatile boolean isStopped;
 
+    /// How far all regions of the cluster are collected; zero until the collector reports that.
+    private final AtomicReference<Timestamp> announced = new AtomicReference<>(Timestamp.ZERO);
+
     /// When each generation that is due became so, oldest first.
     private volatile List<Long> dueSinceNanos = List.of();
+
+    /// Since when an announcement has waited for the thread, which a full engine blocks; null if none does.
+    private volatile @Nullable Long unreviewedSinceNanos;
 
     // Owned by the thread.
     private boolean isPrepared;
     private boolean needsReview = true;
     private @Nullable GenerationPurge purge;
 
+    /// @param replicas a live view
     /// @param shrunk is told the ranges of user keys that have lost versions, and their bytes
-    public HistoryExpiry(ReplicaContext context, ObjLongConsumer<KeyRange> shrunk) {
+    public HistoryExpiry(
+            ReplicaContext context,
+            Collection<RegionReplica> replicas,
+            ObjLongConsumer<KeyRange> shrunk) {
+        this.replicas = replicas;
         this.context = context;
         this.shrunk = shrunk;
         env = context.env();
@@ -80,12 +96,25 @@ public final class HistoryExpiry {
         notices.post(true);
     }
 
+    /// Reports that every region of the cluster with older history has logged its collection up to a
+    /// timestamp. This store may not have those entries. Does not block.
+    public void announce(Timestamp collected) {
+        Timestamp before = announced.getAndAccumulate(collected, Timestamp::max);
+        if (collected.isAfter(before) && unreviewedSinceNanos == null) {
+            unreviewedSinceNanos = env.clock().nanos();
+        }
+        if (collected.isAfter(before) || isDiskLow()) {
+            notices.post(true);
+        }
+    }
+
     /// Returns for how long the oldest generation has been due for deletion.
     public long lagSeconds() {
         List<Long> due = dueSinceNanos;
-        return due.isEmpty()
+        Long sinceNanos = due.isEmpty() ? unreviewedSinceNanos : due.getFirst();
+        return sinceNanos == null
                 ? 0
-                : TimeUnit.NANOSECONDS.toSeconds(env.clock().nanos() - due.getFirst());
+                : TimeUnit.NANOSECONDS.toSeconds(env.clock().nanos() - sinceNanos);
     }
 
     private void run() {
@@ -134,21 +163,46 @@ public final class HistoryExpiry {
 
     /// Begins a generation if it is time, and a purge if the oldest generation has expired.
     private void review() {
-        StoreProgress progress = new StoreProgress(RegionRecords.readProgress(engine));
+        StoreProgress progress = readProgress();
         if (!engine.usesGenerations()
                 || (progress.wantsNewGeneration(engine.closedGenerations())
                         && !engine.isOpenGenerationEmpty())) {
             engine.beginGeneration(progress.newest());
             // Records may have been written since, to a region that had none.
-            progress = new StoreProgress(RegionRecords.readProgress(engine));
+            progress = readProgress();
         }
         List<Generation> closed = engine.closedGenerations();
         noteDue((int) closed.stream().filter(progress::isDue).count());
-        if (purge == null && !closed.isEmpty() && progress.hasExpired(closed.getFirst())) {
+        unreviewedSinceNanos = null;
+        if (purge == null && !closed.isEmpty() && expire(closed.getFirst(), progress)) {
             awaitAppliers();
             purge = new GenerationPurge(engine, progress.ranges());
         }
         needsReview = false;
+    }
+
+    private StoreProgress readProgress() {
+        return new StoreProgress(RegionRecords.readProgress(engine), announced.get());
+    }
+
+    /// Returns whether a generation may be deleted. A full store does not wait for its replicas,
+    /// since they need that room to apply the entries that collect them. It refuses older reads instead.
+    private boolean expire(Generation oldest, StoreProgress progress) {
+        if (progress.hasExpired(oldest) || engine.forgottenBefore().isAfter(oldest.newest())) {
+            return true;
+        }
+        if (!isDiskLow() || !progress.announced().isAfter(oldest.newest())) {
+            return false;
+        }
+        // A checksum from before a region's collection covers the history that is about to go.
+        replicas.forEach(RegionReplica::forgetChecksums);
+        awaitAppliers();
+        engine.forgetBefore(progress.announced());
+        return true;
+    }
+
+    private boolean isDiskLow() {
+        return context.groups().diskReserve().isLow();
     }
 
     private void noteDue(int generations) {

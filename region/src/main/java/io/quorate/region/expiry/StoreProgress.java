@@ -8,7 +8,9 @@ import java.util.List;
 
 /// How far the regions of a store have been written and collected, in one snapshot of its engine.
 /// It decides when generations begin and expire.
-record StoreProgress(List<RegionRecords.Progress> regions) {
+///
+/// @param announced how far all regions of the cluster are collected, as the collector last reported
+record StoreProgress(List<RegionRecords.Progress> regions, Timestamp announced) {
     /// An old read seeks in each generation.
     static final int GENERATIONS_MAX = 4;
 
@@ -55,6 +57,6 @@ record StoreProgress(List<RegionRecords.Progress> regions) {
     private Timestamp collected() {
         return regions.stream()
                 .map(region -> region.retention().collected())
-                .reduce(Timestamp.ZERO, Timestamp::max);
+                .reduce(announced, Timestamp::max);
     }
 }

@@ -2,6 +2,8 @@ package io.quorate.region.layout;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.BulkLoad;
 import io.quorate.region.api.EngineBatch;
@@ -25,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A key's newest change may be deleted only with or after its older ones.
 public final class VersionEngine implements StorageEngine {
+    /// The key of [#forgottenBefore] in STATE.
+    private static final ByteSlice FORGOTTEN = ByteSlice.of('e');
+
+    private static final Codec<Timestamp> FORGOTTEN_CODEC = Codecs.versioned(1, Timestamp.class);
+
     private final StorageEngine stored;
 
     /// A write reads the entries that it replaces. Appliers write disjoint keys, and share this lock. Sweeps
@@ -38,6 +45,8 @@ public final class VersionEngine implements StorageEngine {
     /// Changed under the exclusive lock.
     private volatile Generations generations;
 
+    private volatile Timestamp forgottenBefore;
+
     /// The greatest timestamp of a record that this object has written.
     private final AtomicLong newestWritten = new AtomicLong();
 
@@ -50,6 +59,24 @@ public final class VersionEngine implements StorageEngine {
         this.stored = stored;
         convertedBytes = new LayoutConversion(stored).finish();
         generations = Generations.decode(stored.get(Family.STATE, Generations.RECORD));
+        ByteSlice forgotten = stored.get(Family.STATE, FORGOTTEN);
+        forgottenBefore =
+                forgotten == null ? Timestamp.ZERO : Codecs.decode(FORGOTTEN_CODEC, forgotten);
+    }
+
+    /// Returns the timestamp before which no region of this store may be read, whatever its log says.
+    public Timestamp forgottenBefore() {
+        return forgottenBefore;
+    }
+
+    /// Raises [#forgottenBefore]. The record is durable no later than the deletions that follow it.
+    /// For one thread, from cluster version 7.
+    public void forgetBefore(Timestamp oldest) {
+        Timestamp raised = Timestamp.max(forgottenBefore, oldest);
+        EngineBatch batch = new EngineBatch();
+        batch.put(Family.STATE, FORGOTTEN, Codecs.encode(FORGOTTEN_CODEC, raised));
+        stored.write(batch);
+        forgottenBefore = raised;
     }
 
     /// Returns the bytes that were converted when the store was opened.

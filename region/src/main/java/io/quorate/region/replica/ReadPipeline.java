@@ -36,6 +36,7 @@ import io.quorate.region.mvcc.PointReads;
 import io.quorate.region.mvcc.ProgramFeed;
 import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
+import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.SpanCheck;
 import io.quorate.region.mvcc.VersionScan;
 import io.quorate.region.replica.concurrency.ReadGuard;
@@ -392,7 +393,8 @@ final class ReadPipeline {
                     deadline,
                     snapshot -> {
                         RegionDescriptor region = machine.descriptor();
-                        Timestamp safePoint = machine.retention().safePoint();
+                        Retention kept = machine.retention();
+                        Timestamp safePoint = Timestamp.max(kept.safePoint(), kept.collected());
                         if (!region.range().contains(all.start())) {
                             return new RegionError.KeyNotInRegion(region);
                         }

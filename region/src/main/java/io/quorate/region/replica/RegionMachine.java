@@ -10,6 +10,7 @@ import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.internal.BatchingMachine;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
@@ -207,8 +208,14 @@ final class RegionMachine implements BatchingMachine {
         return lifecycle;
     }
 
+    /// Returns how far the replica looks back, which is less than its log says if the store has
+    /// [deleted history ahead of the log][VersionEngine#forgetBefore].
     Retention retention() {
-        return retention;
+        Retention logged = retention;
+        Timestamp forgotten = engine.forgottenBefore();
+        return forgotten.isAfter(logged.collected())
+                ? new Retention(logged.safePoint(), forgotten)
+                : logged;
     }
 
     /// How many versions were written since the region was last swept.
@@ -317,10 +324,11 @@ final class RegionMachine implements BatchingMachine {
 
     @Override
     public SnapshotSource snapshot(Membership current) {
+        EngineSnapshot data = engine.snapshot();
         RegionSnapshot.Label label =
                 new RegionSnapshot.Label(
-                        descriptor, retention, applied.unswept(), applied.newest(), mergeState);
-        return new RegionSnapshot(engine.snapshot(), label, applied, current);
+                        descriptor, retention(), applied.unswept(), applied.newest(), mergeState);
+        return new RegionSnapshot(data, label, applied, current);
     }
 
     @Override
@@ -704,9 +712,7 @@ final class RegionMachine implements BatchingMachine {
                     source.range().start().equals(descriptor.range().end()),
                     "only neighbours merge: %s",
                     List.of(descriptor, source));
-            Retention theirs = RegionRecords.retention(engine, source.id());
-            retention =
-                    retention.raised(theirs.safePoint(), false).raised(theirs.collected(), true);
+            retention = retention.max(RegionRecords.retention(engine, source.id()));
             Applied written = RegionRecords.applied(engine, source.id());
             recordTimes.addAll(written.newest());
             changes.raiseFloor(writes, written.newest());

@@ -58,6 +58,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -98,6 +99,11 @@ public final class RegionReplica {
     ///
     /// @param collected versions that only earlier reads would see may be gone
     public record Checkpoint(EngineSnapshot snapshot, KeyRange range, Timestamp collected) {}
+
+    /// A region that was led here with no command under way.
+    ///
+    /// @param isUnchanged whether the replica still has just these keys, and has had them throughout
+    public record Idle(KeyRange range, boolean hasGarbage, BooleanSupplier isUnchanged) {}
 
     /// What exists only together with the group.
     private record Opened(
@@ -217,6 +223,11 @@ public final class RegionReplica {
 
     public void forgetChecksum(long id) {
         checksums.remove(id);
+    }
+
+    /// Gives up the checksums whose entries are not applied yet.
+    public void forgetChecksums() {
+        checksums.clear();
     }
 
     /// Has the group apply a checksum entry. False unless it is led from here, at that epoch.
@@ -465,6 +476,34 @@ public final class RegionReplica {
         return open.group.status().lastIndex() == index ? lease : null;
     }
 
+    /// Describes the region if it is surely led here, runs no command, is not frozen, and has no lock
+    /// in memory from before the safe point. Returns null otherwise.
+    public @Nullable Idle idleAbove(Timestamp safePoint) {
+        Opened open = opened;
+        Leadership.Term term = leadership.current();
+        long stamp = machine.lifecycle().stamp();
+        if (open == null
+                || term == null
+                || !latches.areFree()
+                || !open.group.isReadable()
+                || open.group.status().term() != term.number()) {
+            return null;
+        }
+        RegionDescriptor region = machine.descriptor();
+        if (machine.mergeState().isFrozen()
+                || !term.held()
+                        .in(region.range(), lock -> lock.start().isBefore(safePoint))
+                        .isEmpty()) {
+            return null;
+        }
+        return new Idle(
+                region.range(),
+                sweeper.garbage() > 0,
+                () ->
+                        machine.lifecycle().isValid(stamp)
+                                && machine.descriptor().epoch().equals(region.epoch()));
+    }
+
     private void markChanged() {
         context.groups().changes().mark(groupId);
     }
@@ -677,6 +716,7 @@ public final class RegionReplica {
     }
 
     /// Takes a timestamp from the oracle, which lies after every read that any earlier leader served.
+    /// The answer also brings the stored safe point.
     private void sync(Leadership.Term term) {
         Env env = context.env();
         while (leadership.isCurrent(term)) {

@@ -77,6 +77,9 @@ final class WritePipeline {
     /// Longer than it takes to cut a region, or to change its leader.
     private static final long SHUT_NANOS = 3_000_000_000L;
 
+    private static final RegionError NOT_SYNCED =
+            new RegionError.ServerBusy("the new leader has no timestamp yet");
+
     private final ReplicaContext context;
     private final RaftGroup group;
     private final RegionMachine machine;
@@ -265,6 +268,12 @@ final class WritePipeline {
                 implements Decision {}
     }
 
+    private Timestamp safePoint() {
+        Timestamp logged = machine.retention().safePoint();
+        Timestamp ofStore = context.storeSafePoint();
+        return ofStore == null ? logged : Timestamp.max(logged, ofStore);
+    }
+
     private static RegionReply replyOf(Try result) {
         return switch (result) {
             case Try.Replied replied -> replied.reply();
@@ -414,7 +423,13 @@ final class WritePipeline {
                     return new Decision.Behind(ahead);
                 }
             }
+            // The store may have missed a safe point under which an earlier leader was surveyed.
+            boolean mayLackSafePoint =
+                    !computesCommit && !term.isSynced() && context.storeSafePoint() != null;
             Judged judged = evaluate(latch, command, term.held(), decided);
+            if (mayLackSafePoint && judged.command().opensFor() != null) {
+                return new Decision.Refused(NOT_SYNCED);
+            }
             RegionEntry entry = judged.entry();
             if (entry != null) {
                 return ahead != null
@@ -450,7 +465,7 @@ final class WritePipeline {
                     && !term.isSynced()
                     && context.faults()
                             .keeps(RegionFaults.Rule.COMPUTED_COMMIT_WAITS_FOR_NEWEST_READ)) {
-                return new RegionError.ServerBusy("the new leader has no timestamp yet");
+                return NOT_SYNCED;
             }
             return routing.outside(keys);
         }
@@ -533,8 +548,8 @@ final class WritePipeline {
                 // As with any read: no commit may appear below it, whatever becomes of the entry.
                 guard.read(told);
             }
-            // The safe point may rise until the entry is applied, which looks again.
-            RegionReply.Answer refusal = command.refusalAt(machine.retention().safePoint());
+            // The region's safe point may rise until the entry is applied, which looks again.
+            RegionReply.Answer refusal = command.refusalAt(safePoint());
             if (refusal != null) {
                 return WriteCommand.Outcome.unchanged(refusal);
             }

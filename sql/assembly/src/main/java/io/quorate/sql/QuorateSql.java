@@ -370,7 +370,7 @@ public final class QuorateSql
         ChangeFeed feed = services.feed();
         SlotKeeper kept =
                 new SlotKeeper(rows, schemas, feed.slots(), feed.log(), ClusterClock.of(meta));
-        return new HistoryRetention(backups.guard(kept), schemas);
+        return new HistoryRetention(backups.guard(kept), schemas, ClusterClock.of(meta));
     }
 
     /// What the regions of a node run for the SQL engines of the cluster.

@@ -20,6 +20,9 @@ public interface ClusterClock {
     /// Asks the oracle.
     @Nullable ClockHistory history();
 
+    /// Asks the oracle how long the cluster has run.
+    RunningTime runningTime();
+
     /// Makes all later timestamps greater than this one. It cannot be undone, and expires locks and leases as a step of the clocks does.
     void advancePast(Timestamp time);
 

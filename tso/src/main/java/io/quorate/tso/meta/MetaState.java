@@ -10,6 +10,8 @@ import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.internal.RunningTime;
+import io.quorate.tso.internal.SafePoints;
 import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// What the oracle's group agrees on. Owned by the thread that applies entries; the same entries leave
 /// the same state on every replica.
@@ -30,7 +33,8 @@ final class MetaState {
     private static final int WITH_MAP = 2;
     private static final int WITH_CLOCK_HISTORY = 3;
     private static final int WITH_CLAIMS = 4;
-    static final int NEWEST_LAYOUT = WITH_CLAIMS;
+    private static final int WITH_COLLECTION = 5;
+    static final int NEWEST_LAYOUT = WITH_COLLECTION;
 
     private long limitMillis;
     private long nextId = FIRST_ID;
@@ -45,6 +49,10 @@ final class MetaState {
     private DirectoryClaims claims = DirectoryClaims.EMPTY;
 
     private ClockHistory clockHistory = ClockHistory.EMPTY;
+    private SafePoints.Marks marks = SafePoints.Marks.NONE;
+
+    /// Null until the marks are first raised.
+    private @Nullable RunningTime runningTime;
 
     /// A state without leases.
     static MetaState of(long limitMillis, long nextId, ClusterMap map, ClockHistory clockHistory) {
@@ -64,9 +72,20 @@ final class MetaState {
         return clockHistory;
     }
 
+    SafePoints.Marks marks() {
+        return marks;
+    }
+
+    RunningTime runningTime() {
+        return runningTime == null ? RunningTime.of(clockHistory) : runningTime;
+    }
+
     /// Returns the oldest layout that holds this state. A part stays empty until its cluster version
     /// is active, so older releases can read the state until then.
     int layout() {
+        if (runningTime != null) {
+            return WITH_COLLECTION;
+        }
         if (!claims.isEmpty()) {
             return WITH_CLAIMS;
         }
@@ -92,7 +111,7 @@ final class MetaState {
                 yield new MetaResult.LimitRaised(limitMillis);
             }
             case MetaCommand.RaiseLimitAt(long wanted, ClockHistory.Sample sample) -> {
-                clockHistory = clockHistory.with(sample, limitMillis);
+                addSample(sample);
                 yield apply(new MetaCommand.RaiseLimit(wanted));
             }
             case MetaCommand.AllocateIds(int count) -> {
@@ -126,12 +145,25 @@ final class MetaState {
                 claims = claims.with(node, claim);
                 yield new MetaResult.Claims(claims);
             }
+            case MetaCommand.RaiseMarks(SafePoints.Marks wanted) -> {
+                runningTime = runningTime();
+                marks = marks.max(wanted);
+                yield new MetaResult.MarksRaised(marks);
+            }
             case MetaCommand.ChangeLockLeases(List<Lease> added, List<Long> removed) -> {
                 added.forEach(lease -> lockLeases.put(lease.id(), lease));
                 removed.forEach(lockLeases::remove);
                 yield new MetaResult.LockLeases(List.copyOf(lockLeases.values()));
             }
         };
+    }
+
+    private void addSample(ClockHistory.Sample sample) {
+        ClockHistory.Period lastOutage = clockHistory.lastOutage();
+        clockHistory = clockHistory.with(sample, limitMillis);
+        if (runningTime != null && !clockHistory.lastOutage().equals(lastOutage)) {
+            runningTime = runningTime.with(clockHistory.lastOutage());
+        }
     }
 
     private MetaResult grant(MetaCommand.GrantLease grant) {
@@ -194,6 +226,10 @@ final class MetaState {
         if (layout() >= WITH_CLAIMS) {
             Codecs.of(DirectoryClaims.class).write(claims, out);
         }
+        if (layout() >= WITH_COLLECTION) {
+            Codecs.of(SafePoints.Marks.class).write(marks, out);
+            Codecs.of(RunningTime.class).write(runningTime(), out);
+        }
     }
 
     static MetaState read(ByteReader in, int layout) {
@@ -221,6 +257,10 @@ final class MetaState {
         }
         if (layout >= WITH_CLAIMS) {
             state.claims = Codecs.of(DirectoryClaims.class).read(in);
+        }
+        if (layout >= WITH_COLLECTION) {
+            state.marks = Codecs.of(SafePoints.Marks.class).read(in);
+            state.runningTime = Codecs.of(RunningTime.class).read(in);
         }
         return state;
     }

@@ -11,7 +11,9 @@ import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.api.StateMachine;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.internal.RunningTime;
 import io.quorate.tso.nodes.DirectoryClaims;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,6 +50,8 @@ public final class MetaStateMachine implements StateMachine {
     private @Nullable Membership members;
     private volatile long durableIndex;
     private volatile ClockHistory clockHistory = ClockHistory.EMPTY;
+    private volatile RunningTime runningTime = RunningTime.UNBROKEN;
+    private volatile Timestamp safePoint = Timestamp.ZERO;
     private volatile ClusterMap map = ClusterMap.EMPTY;
 
     /// When it was last saved, or could not be.
@@ -100,6 +104,16 @@ public final class MetaStateMachine implements StateMachine {
     /// For any thread.
     public ClockHistory clockHistory() {
         return clockHistory;
+    }
+
+    /// For any thread.
+    public RunningTime runningTime() {
+        return runningTime;
+    }
+
+    /// For any thread.
+    public Timestamp safePoint() {
+        return safePoint;
     }
 
     /// For any thread.
@@ -171,6 +185,8 @@ public final class MetaStateMachine implements StateMachine {
 
     private void publish() {
         clockHistory = state.clockHistory();
+        runningTime = state.runningTime();
+        safePoint = state.marks().safePoint();
         map = state.map();
         maps.accept(map);
         claims.accept(state.claims());

@@ -2,6 +2,7 @@ package io.quorate.tso.rpc;
 
 import io.quorate.common.codec.Tag;
 import io.quorate.common.env.NodeId;
+import io.quorate.tso.internal.SafePoints;
 import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeChange;
 import java.util.List;
@@ -53,4 +54,12 @@ public sealed interface TsoRequest {
     /// Answered by [TsoReply.Claims], which lack the claim if it has lost. Cluster version 6.
     @Tag(24)
     record ClaimDirectory(NodeId node, DirectoryClaims.Claim claim) implements TsoRequest {}
+
+    /// Answered by [TsoReply.MarksRaised]. Cluster version 7.
+    @Tag(25)
+    record RaiseMarks(SafePoints.Marks marks) implements TsoRequest {}
+
+    /// Answered by [TsoReply.Running]. Cluster version 7.
+    @Tag(26)
+    record ReadRunningTime() implements TsoRequest {}
 }

@@ -34,7 +34,8 @@ class TsoServiceTest {
     void everyReplyIsReadAsItWasWritten() {
         List<TsoReply> all =
                 List.of(
-                        new TsoReply.Timestamps(Timestamp.of(5, 6), 9),
+                        new TsoReply.Timestamps(Timestamp.of(5, 6), 9, null),
+                        new TsoReply.Timestamps(Timestamp.of(5, 6), 9, Timestamp.of(4, 0)),
                         new TsoReply.Ids(16_384),
                         new TsoReply.LeaseGranted(4, Timestamp.of(9, 0)),
                         new TsoReply.LeaseRefused(5),

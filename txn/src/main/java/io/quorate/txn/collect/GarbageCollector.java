@@ -34,13 +34,13 @@ import org.slf4j.LoggerFactory;
 /// Chooses safe points and has the regions forget what is older. Runs on every node and works where the
 /// oracle's group is led; two at a time do no harm.
 ///
-/// Where nothing was written, nothing is sent but a question to each region. A region that does not answer is
+/// A round begins with one call to [each node][NodeFences], and visits only the regions that the nodes
+/// could not answer for: those with garbage, old locks or running commands. A region that does not answer is
 /// skipped. The others are then swept up to the last safe point below which it is known to have no lock: a lock
 /// needs the commit record of its primary key, which may be in any region.
 public final class GarbageCollector implements GarbageCollection {
     private static final Logger log = LoggerFactory.getLogger(GarbageCollector.class);
     private static final int LOCKS_PER_SCAN = 1_024;
-    private static final List<KeyRange> ALL = List.of(KeyRange.ALL);
 
     /// As long as it takes for a node to count as dead.
     private static final long SILENCE_NANOS_MAX = 600_000_000_000L;
@@ -54,6 +54,7 @@ public final class GarbageCollector implements GarbageCollection {
     private final Supplier<List<NodeId>> nodes;
     private final GarbageConfig config;
     private final Graveyard graveyard;
+    private final NodeFences fences;
     private final Periodic loop;
 
     /// Below these no lock is left, and none can come. Owned by the collector's thread.
@@ -87,6 +88,7 @@ public final class GarbageCollector implements GarbageCollection {
         this.nodes = nodes;
         this.config = config;
         this.graveyard = graveyard;
+        fences = new NodeFences(env, oracle);
         loop = new Periodic(env, "collect-garbage");
         env.metrics().gauge("quorate_txn_collected_millis", () -> collected.millis());
     }
@@ -123,26 +125,36 @@ public final class GarbageCollector implements GarbageCollection {
 
     private void collect() {
         Timestamp safePoint = safePoint();
+        List<NodeId> answering =
+                nodes.get().stream().filter(node -> !silentSinceNanos.containsKey(node)).toList();
+        NodeFences.Covered covered = fences.raise(safePoint, answering);
         if (!safePoint.isAfter(collected)) {
+            if (collected.isAfter(Timestamp.ZERO)) {
+                // The wait of a dropped table begins when the graveyard first sees it.
+                graveyard.deadSince(collected);
+            }
             return;
         }
+        RangeSet written = covered.clean().complement();
         RegionPasses passes = new RegionPasses(calls, loop::isStopped);
         long garbage =
-                passes.visit(ALL, rest -> askAt(rest.start())).stream()
+                passes.visit(written.ranges(), rest -> askAt(rest.start())).stream()
                         .filter(region -> isWorthIt(region, safePoint))
                         .mapToLong(Told::garbage)
                         .sum();
         if (garbage == 0 && deadSince(safePoint, passes).isEmpty()) {
             return;
         }
-        for (Fenced region : passes.visit(ALL, rest -> fence(rest.start(), safePoint))) {
+        covered.lockFree().ranges().forEach(range -> lockFree.raise(range, safePoint));
+        List<KeyRange> unfenced = covered.lockFree().complement().ranges();
+        for (Fenced region : passes.visit(unfenced, rest -> fence(rest.start(), safePoint))) {
             if (region.isLockFree()) {
                 lockFree.raise(region.range(), safePoint);
             }
         }
         Timestamp horizon = Timestamp.min(safePoint, lockFree.lowest());
         if (horizon.isAfter(collected)) {
-            sweep(horizon, garbage, passes);
+            sweep(horizon, written, garbage, passes);
         }
     }
 
@@ -159,18 +171,21 @@ public final class GarbageCollector implements GarbageCollection {
         return new Fenced(range, resolveLocks(range, safePoint));
     }
 
-    private void sweep(Timestamp horizon, long garbage, RegionPasses passes) {
+    /// @param visited the keys that may have garbage. The dead ranges are added to them
+    private void sweep(Timestamp horizon, RangeSet visited, long garbage, RegionPasses passes) {
         // Only now is nobody left who might still make something of them.
         List<KeyRange> dead = deadSince(horizon, passes);
         RangeSet deadKeys = new RangeSet();
         dead.forEach(deadKeys::add);
+        dead.forEach(visited::add);
         passes.visit(
-                ALL,
+                visited.ranges(),
                 rest -> {
                     Told region = askAt(rest.start());
                     return isCollectedAlong(region)
                                     || isWorthIt(region, horizon)
-                                    || deadKeys.intersects(region.range())
+                                    || (deadKeys.intersects(region.range())
+                                            && horizon.isAfter(region.answer().collected()))
                             ? collectAt(rest.start(), horizon, true)
                             : region;
                 });
@@ -178,6 +193,9 @@ public final class GarbageCollector implements GarbageCollection {
                 dead.stream().filter(passes::reached).toList(),
                 rest -> ask(rest.start(), header -> new RegionRequest.Destroy(header, rest)));
         List<KeyRange> destroyed = dead.stream().filter(passes::reached).toList();
+        if (passes.reached(KeyRange.ALL) && ClusterFeature.HISTORY_GENERATIONS.isActive(env)) {
+            fences.collectedEverywhere(horizon);
+        }
         graveyard.buried(destroyed);
         collected = horizon;
         log.info(

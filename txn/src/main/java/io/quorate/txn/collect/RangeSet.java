@@ -2,6 +2,7 @@ package io.quorate.txn.collect;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,27 @@ final class RangeSet {
 
     int size() {
         return byStart.size();
+    }
+
+    /// Returns the members in the order of their keys.
+    List<KeyRange> ranges() {
+        return List.copyOf(byStart.values());
+    }
+
+    /// Returns the set of all other keys.
+    RangeSet complement() {
+        RangeSet gaps = new RangeSet();
+        ByteSlice from = ByteSlice.EMPTY;
+        for (KeyRange member : byStart.values()) {
+            gaps.add(new KeyRange(from, member.start()));
+            ByteSlice end = member.end();
+            if (end == null) {
+                return gaps;
+            }
+            from = end;
+        }
+        gaps.add(new KeyRange(from, null));
+        return gaps;
     }
 
     boolean intersects(KeyRange range) {

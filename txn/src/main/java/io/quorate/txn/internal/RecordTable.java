@@ -23,7 +23,7 @@ public record RecordTable<V>(ByteSlice prefix, Codec<V> codec) {
         return row(ByteSlice.utf8(name));
     }
 
-    private StoredRecord<V> row(ByteSlice suffix) {
+    public StoredRecord<V> row(ByteSlice suffix) {
         return new StoredRecord<>(prefix.concat(suffix), codec);
     }
 

@@ -78,6 +78,16 @@ public final class Latches {
         }
     }
 
+    /// Returns whether no command holds a latch or waits for one.
+    public boolean areFree() {
+        lock.lock();
+        try {
+            return holders.isEmpty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Waits until the place is first at all its keys; null if that took longer than `timeoutNanos`.
     public @Nullable Holding await(Env env, Holding holding, long timeoutNanos) {
         if (holding.turn.isDone()) {

@@ -26,6 +26,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.RunningTime;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.internal.NodeTransactions;
@@ -261,19 +262,13 @@ public final class Backups implements BackupService {
         };
     }
 
-    /// For a while after an outage, everything is kept that was kept when it began. Clients can then still ask for the
-    /// outcome of the commits that it interrupted, and an incremental backup can follow a hold that ended during it.
+    /// Returns the lowest hold. One that an outage has outlasted stays for `keptMillis` of running
+    /// time, so that the next incremental backup can renew it.
     private Timestamp held(long keptMillis) {
-        ClockHistory history = clock == null ? null : clock.history();
         return own.call(transaction -> {
-            long now = transaction.start().millis();
-            if (history == null || now - history.lastOutage().untilMillis() > keptMillis) {
-                return Hold.lowest(transaction, now);
-            }
-            long stopped = history.lastOutage().fromMillis();
-            return Timestamp.min(
-                    Timestamp.of(Math.max(0, stopped - keptMillis), 0),
-                    Hold.lowest(transaction, stopped));
+            long nowMillis = transaction.start().millis();
+            return Hold.lowest(
+                    transaction, RunningTime.read(clock).firstStopWithin(nowMillis, keptMillis));
         });
     }
 

@@ -4,12 +4,18 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.RunningTime;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Holds garbage collection back for as long as the setting `history_retention` says.
-public record HistoryRetention(Graveyard others, SchemaManager schemas) implements Graveyard {
+/// Holds garbage collection back for the history window, which the setting `history_retention` may
+/// extend. The window counts only the time that the cluster has run.
+public record HistoryRetention(
+        Graveyard others, SchemaManager schemas, @Nullable ClusterClock clock)
+        implements Graveyard {
     @Override
     public Timestamp heldAt() {
         return heldAt(GarbageConfig.STANDARD.keptMillis());
@@ -18,12 +24,11 @@ public record HistoryRetention(Graveyard others, SchemaManager schemas) implemen
     @Override
     public Timestamp heldAt(long keptMillis) {
         schemas.refresh();
-        long retentionMillis = ClusterSettings.historyRetentionMillis(schemas.catalog());
-        if (retentionMillis <= keptMillis) {
-            return others.heldAt(keptMillis);
-        }
-        long oldestMillis = Math.max(0, schemas.newTimestamp().millis() - retentionMillis);
-        return Timestamp.min(Timestamp.of(oldestMillis, 0), others.heldAt(retentionMillis));
+        long windowMillis =
+                Math.max(keptMillis, ClusterSettings.historyRetentionMillis(schemas.catalog()));
+        long nowMillis = schemas.newTimestamp().millis();
+        long oldestMillis = RunningTime.read(clock).before(nowMillis, windowMillis);
+        return Timestamp.min(Timestamp.of(oldestMillis, 0), others.heldAt(keptMillis));
     }
 
     @Override

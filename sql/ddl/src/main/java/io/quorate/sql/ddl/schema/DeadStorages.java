@@ -9,6 +9,8 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.ddl.placement.StorageClaim;
+import io.quorate.sql.ddl.schema.OrphanedPrefixes.CatalogCheck;
+import io.quorate.sql.ddl.schema.OrphanedPrefixes.Orphan;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Graveyard;
@@ -20,13 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Finds rows that belong to no table and no index any more: dropped, truncated, rewritten, of a session
 /// that ended, or left by a node that died while it wrote them.
 ///
-/// Nobody keeps a list of these. Keys are there, and nothing names their prefix: neither the schema nor a
+/// No statement reports these. Keys are there, and nothing names their prefix: neither the schema nor a
 /// session's temporary tables. That alone may also be the rows of a table that is being made; but then the
 /// transaction that makes it started before the rows were seen. Once every transaction is younger than
 /// that, and nothing has named them since, only a FLASHBACK or a restore could. [DestroyedStorage] settles that race.
@@ -38,18 +39,15 @@ public final class DeadStorages implements Graveyard {
     private final SchemaManager schemas;
     private final TemporaryRows temporary;
 
-    /// When the rows under a prefix were first seen to be nobody's.
-    private final Map<ByteSlice, Timestamp> suspects = new TreeMap<>();
+    private final OrphanedPrefixes orphans;
 
     /// The prefixes that the schema named at the last look, or earlier if they still have rows.
     private final Set<ByteSlice> permanent = new HashSet<>();
 
-    private Timestamp lastLook = Timestamp.ZERO;
-    private long lastSchemaVersion;
-
     public DeadStorages(SchemaManager schemas, TemporaryRows temporary) {
         this.schemas = schemas;
         this.temporary = temporary;
+        orphans = new OrphanedPrefixes(schemas);
     }
 
     @Override
@@ -58,6 +56,13 @@ public final class DeadStorages implements Graveyard {
         try {
             Timestamp now = transaction.statement().readTimestamp();
             NavigableSet<ByteSlice> unknown = prefixes(transaction);
+            orphans.load(transaction);
+            Map<ByteSlice, Orphan> suspects = orphans.byPrefix();
+            suspects.forEach((prefix, orphan) -> {
+                if (orphan.wasNamed()) {
+                    permanent.add(prefix);
+                }
+            });
             permanent.retainAll(unknown);
             Catalog catalog = schemas.store().load(transaction);
             dropSuspectsNamedSinceLastLook(catalog, now);
@@ -81,10 +86,14 @@ public final class DeadStorages implements Graveyard {
             }
             List<KeyRange> dead = new ArrayList<>();
             for (ByteSlice prefix : unknown) {
-                if (suspects.computeIfAbsent(prefix, _ -> now).isBefore(safePoint)) {
+                Orphan orphan =
+                        suspects.computeIfAbsent(
+                                prefix, _ -> new Orphan(now, permanent.contains(prefix)));
+                if (orphan.since().isBefore(safePoint)) {
                     dead.add(KeyRange.prefix(prefix));
                 }
             }
+            orphans.save(now);
             if (!dead.isEmpty()) {
                 recordDecision(safePoint, transaction);
             }
@@ -96,10 +105,12 @@ public final class DeadStorages implements Graveyard {
 
     /// A table may have been created or brought back, and dropped, between two looks. Its rows are then kept from the drop on.
     private void dropSuspectsNamedSinceLastLook(Catalog catalog, Timestamp now) {
-        if (!suspects.isEmpty() && catalog.version() != lastSchemaVersion) {
+        Map<ByteSlice, Orphan> suspects = orphans.byPrefix();
+        CatalogCheck last = orphans.lastCheck();
+        if (!suspects.isEmpty() && catalog.version() != last.schemaVersion()) {
             try {
                 schemas.forEachVersion(
-                        lastLook,
+                        last.at(),
                         now,
                         table -> prefixesOf(table).forEach(suspects::remove),
                         database -> suspects.remove(Keys.ofLargeObjects(database)));
@@ -111,8 +122,7 @@ public final class DeadStorages implements Graveyard {
                 suspects.clear();
             }
         }
-        lastLook = now;
-        lastSchemaVersion = catalog.version();
+        orphans.checked(new CatalogCheck(now, catalog.version()));
     }
 
     /// Fails if a schema change has adopted storage since the reader's snapshot.
@@ -137,7 +147,17 @@ public final class DeadStorages implements Graveyard {
 
     @Override
     public void buried(List<KeyRange> ranges) {
-        ranges.forEach(range -> suspects.remove(range.start()));
+        if (ranges.stream().map(KeyRange::start).noneMatch(orphans.byPrefix()::containsKey)) {
+            return;
+        }
+        InternalTransaction reader = schemas.begin(true);
+        try {
+            orphans.load(reader);
+            ranges.forEach(range -> orphans.byPrefix().remove(range.start()));
+            orphans.save(reader.statement().readTimestamp());
+        } finally {
+            reader.rollback();
+        }
     }
 
     /// The prefixes under which there are rows: a look at the first key behind each.

@@ -11,8 +11,8 @@ import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.RunningTime;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import java.util.ArrayList;
@@ -58,9 +58,8 @@ public final class SlotKeeper implements Graveyard {
         Timestamp held = others.heldAt(keptMillis);
         List<Slot> found = slots.all();
         long now = found.isEmpty() ? 0 : changes.readable();
-        // The history is read after the time, so it has every jump before it.
-        ClockHistory history = found.isEmpty() || clock == null ? null : clock.history();
-        SlotTime time = new SlotTime(now, history == null ? 0 : history.lastOutage().untilMillis());
+        SlotTime time =
+                new SlotTime(now, found.isEmpty() ? RunningTime.UNBROKEN : RunningTime.read(clock));
         List<Slot> kept =
                 found.stream().map(slot -> tend(slot, time)).filter(Objects::nonNull).toList();
         gauges.update(kept, time);

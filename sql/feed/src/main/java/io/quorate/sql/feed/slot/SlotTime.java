@@ -1,16 +1,15 @@
 package io.quorate.sql.feed.slot;
 
 import io.quorate.sql.feed.log.Lsn;
+import io.quorate.tso.internal.RunningTime;
 
-/// The moment at which the ages of slots are measured. No consumer could read in the time that the oracle skipped, and only its last
-/// jump is recorded, so ages start again there.
+/// The moment at which the ages of slots are measured. Only the time that the cluster has run
+/// counts, since no consumer could read in the rest.
 ///
 /// @param now an [Lsn]
-/// @param lastJumpMillis the time to which the oracle last jumped, after an outage or a step of the clocks
-record SlotTime(long now, long lastJumpMillis) {
-    /// Of the slot's oldest unconfirmed change.
+record SlotTime(long now, RunningTime running) {
+    /// Returns the age of the slot's oldest unconfirmed change.
     long ageMillis(Slot slot) {
-        return Math.max(
-                0, Lsn.millisOf(now) - Math.max(lastJumpMillis, Lsn.millisOf(slot.restart())));
+        return running.between(Lsn.millisOf(slot.restart()), Lsn.millisOf(now));
     }
 }

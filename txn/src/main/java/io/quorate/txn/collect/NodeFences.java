@@ -1,0 +1,50 @@
+package io.quorate.txn.collect;
+
+import io.quorate.common.broadcast.Broadcast;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.region.internal.CollectionSurvey;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.api.TimestampOracle;
+import io.quorate.tso.internal.SafePoints;
+import io.quorate.tso.internal.SafePoints.Marks;
+import io.quorate.txn.call.RegionCalls;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Fences the regions with one call to each node, and finds those that need no visit. Below cluster
+/// version 7 it does nothing, and all regions are visited.
+record NodeFences(Env env, TimestampOracle oracle) {
+    /// The keys that the nodes have answered for; see [CollectionSurvey].
+    record Covered(RangeSet lockFree, RangeSet clean) {}
+
+    /// Stores a safe point in the oracle's group, and then has the nodes refuse older locks. The
+    /// nodes also learn how far the cluster is collected.
+    Covered raise(Timestamp safePoint, List<NodeId> nodes) {
+        Covered covered = new Covered(new RangeSet(), new RangeSet());
+        SafePoints stored = stored();
+        if (stored != null) {
+            Timestamp collected = stored.raise(new Marks(safePoint, Timestamp.ZERO)).collected();
+            new Broadcast<>(env, CollectionSurvey.SERVICE, RegionCalls.TIMEOUT_NANOS)
+                    .ask(nodes, new Marks(safePoint, collected))
+                    .forEach((_, survey) -> {
+                        survey.lockFree().forEach(covered.lockFree()::add);
+                        survey.clean().forEach(covered.clean()::add);
+                    });
+        }
+        return covered;
+    }
+
+    /// Records that every region with garbage has logged its collection up to a timestamp.
+    void collectedEverywhere(Timestamp horizon) {
+        SafePoints stored = stored();
+        if (stored != null) {
+            stored.raise(new Marks(horizon, horizon));
+        }
+    }
+
+    private @Nullable SafePoints stored() {
+        return ClusterFeature.STORED_COLLECTION.isActive(env) ? SafePoints.of(oracle) : null;
+    }
+}
