@@ -87,6 +87,7 @@ final class EngineMonitor {
                 new DiskReserve.Demand(
                         engine.unflushedBytes(), now == Health.DISK_FULL, engine.hasGarbage()));
         boolean isLow = reserve.isLow();
+        engine.limitCompactions(isLow ? env.disk().freeBytes() : Long.MAX_VALUE);
         if (isLow && !wasLow) {
             onLowDisk.run();
         }

@@ -65,6 +65,10 @@ public interface StorageEngine extends Closeable {
         return 0;
     }
 
+    /// Keeps routine compactions from taking more disk space than this; [Long#MAX_VALUE] lifts the
+    /// limit. Flushes and [#reclaimSpace] go on. For one thread.
+    default void limitCompactions(long roomBytes) {}
+
     /// Before closing: ends [#reclaimSpace], and fails the calls that wait for disk space, now and from now on.
     default void stopWaiting() {}
 

@@ -86,6 +86,7 @@ public final class RocksEngine implements StorageEngine {
     private final AtomicLong ingestions = new AtomicLong();
     private final DiskFullWait diskFull = new DiskFullWait();
     private final SpaceReclaimer reclaimer;
+    private final CompactionHold hold;
     private final ColumnFamilies families;
     private final List<AutoCloseable> owned;
     private final WriteOptions unlogged;
@@ -141,6 +142,7 @@ public final class RocksEngine implements StorageEngine {
                                                 .setBlockSize(RocksTuning.BLOCK_BYTES)));
         this.db = db;
         this.owned = owned;
+        hold = new CompactionHold(db);
         Function<ColumnFamilyHandle, ColumnFamilies.Open> opener =
                 handle ->
                         new ColumnFamilies.Open(
@@ -426,6 +428,18 @@ public final class RocksEngine implements StorageEngine {
     }
 
     @Override
+    public void limitCompactions(long roomBytes) {
+        enter();
+        try {
+            hold.adjust(families.all(), roomBytes);
+        } catch (RocksDBException e) {
+            throw failed("measure", e);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
     public long compactedBytes() {
         enter();
         try {
@@ -700,7 +714,7 @@ public final class RocksEngine implements StorageEngine {
     public double backlog() {
         enter();
         try {
-            return backlog.of(db, families.handles());
+            return backlog.of(db, hold.running(families.all()));
         } catch (RocksDBException e) {
             throw failed("measure", e);
         } finally {

@@ -395,6 +395,11 @@ public final class VersionEngine implements StorageEngine {
     }
 
     @Override
+    public void limitCompactions(long roomBytes) {
+        stored.limitCompactions(roomBytes);
+    }
+
+    @Override
     public void stopWaiting() {
         stored.stopWaiting();
     }
