@@ -18,7 +18,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,7 @@ public final class HistoryExpiry {
     private volatile boolean isStopped;
 
     /// How far all regions of the cluster are collected; zero until the collector reports that.
-    private final AtomicReference<Timestamp> announced = new AtomicReference<>(Timestamp.ZERO);
+    private final AtomicLong announced = new AtomicLong();
 
     /// When each generation that is due became so, oldest first.
     private volatile List<Long> dueSinceNanos = List.of();
@@ -99,7 +98,7 @@ public final class HistoryExpiry {
     /// Reports that every region of the cluster with older history has logged its collection up to a
     /// timestamp. This store may not have those entries. Does not block.
     public void announce(Timestamp collected) {
-        Timestamp before = announced.getAndAccumulate(collected, Timestamp::max);
+        Timestamp before = new Timestamp(announced.getAndAccumulate(collected.value(), Math::max));
         if (collected.isAfter(before) && unreviewedSinceNanos == null) {
             unreviewedSinceNanos = env.clock().nanos();
         }
@@ -182,7 +181,8 @@ public final class HistoryExpiry {
     }
 
     private StoreProgress readProgress() {
-        return new StoreProgress(RegionRecords.readProgress(engine), announced.get());
+        return new StoreProgress(
+                RegionRecords.readProgress(engine), new Timestamp(announced.get()));
     }
 
     /// Returns whether a generation may be deleted. A full store does not wait for its replicas,

@@ -50,7 +50,7 @@ final class StoreFenceTest {
     private Timestamp start;
     private boolean losesTimestampRequests;
 
-    private enum Request {
+    enum Request {
         PREWRITE,
         ONE_PHASE_COMMIT,
         ROW_LOCK
