@@ -44,7 +44,11 @@ final class CopyBacklog {
                         .map(Roster.Sight::record)
                         .filter(node -> node.state() == NodeRecord.State.ACTIVE)
                         .toList();
-        wanted = new WantedVoters(state.rules(), state.config().replicas(), staying.size());
+        wanted =
+                new WantedVoters(
+                        state.rules(),
+                        Math.min(state.config().replicas(), staying.size()),
+                        staying.size());
     }
 
     /// Returns the bytes of the nodes that have a backlog.

@@ -396,8 +396,10 @@ final class ReplicaSurvey {
         return Math.max(map.nodesIn(NodeRecord.State.ACTIVE).size(), (int) former);
     }
 
-    private WantedVoters wantedAmong(int nodeCount) {
-        return new WantedVoters(rules.get(), config.replicas(), nodeCount);
+    /// @param size limits the default number of replicas. Only active nodes count for a rule that asks for more
+    private WantedVoters wantedAmong(int size) {
+        int active = directory.map().nodesIn(NodeRecord.State.ACTIVE).size();
+        return new WantedVoters(rules.get(), Math.min(config.replicas(), size), active);
     }
 
     /// Counts the groups that are led here and in which a voter is missing or behind.

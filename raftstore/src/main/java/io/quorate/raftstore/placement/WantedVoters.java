@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// Says how many voters a group should have: those of its rule, or one on each node where there are fewer.
 ///
 /// @param rules null while they are unknown
-/// @param replicasMin the number for keys without a rule
+/// @param replicasMin the number for keys without a rule, already limited by the cluster's size
+/// @param nodes the active ones
 record WantedVoters(@Nullable PlacementRules rules, int replicasMin, int nodes) {
     /// The rows of a dropped table get no further replicas, whatever the rule of their keys is.
     ///
@@ -17,6 +18,6 @@ record WantedVoters(@Nullable PlacementRules rules, int replicasMin, int nodes) 
                 rules == null || (keys != null && rules.isVacant(keys))
                         ? 0
                         : rules.ruleOf(keys).replicas();
-        return Math.min(nodes, Math.max(replicasMin, ruled));
+        return Math.max(replicasMin, Math.min(nodes, ruled));
     }
 }

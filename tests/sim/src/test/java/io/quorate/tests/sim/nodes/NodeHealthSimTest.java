@@ -6,10 +6,14 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
+import io.quorate.raftstore.internal.PlacementRule;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.region.SplitConfig;
+import io.quorate.tests.sim.Administrator;
 import io.quorate.tests.sim.Cluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +77,29 @@ class NodeHealthSimTest extends SqlOnNodes {
         awaitAllLive();
         assertThat(cluster.isWhole()).as("%s", cluster).isTrue();
         servesWithoutSecond();
+    }
+
+    /// A recovery leaves such a map too: all former nodes are removed.
+    @Test
+    void removedNodesDoNotCountTowardsTheReplicasOfARule() {
+        join(new NodeId(4), new NodeId(5), new NodeId(6), new NodeId(7));
+
+        Administrator administrator = new Administrator(world, cluster);
+        for (int id = 1; id <= 4; id++) {
+            NodeId leaving = new NodeId(id);
+            world.run(world.env(), () -> administrator.decommission(leaving));
+            await(
+                    "the node is removed",
+                    () -> cluster.node(new NodeId(5)).tso().registry().map().isRemoved(leaving));
+            cluster.retire(leaving);
+        }
+
+        PlacementRules rules =
+                new PlacementRules(
+                        List.of(), PlacementRule.DEFAULT.withReplicas(4), Map.of(), List.of());
+        cluster.running().forEach(node -> node.raft().regionPlacement().follow(() -> rules));
+
+        await("three nodes are healthy", () -> sql(5, "SHOW HEALTH").contains("null healthy"));
     }
 
     @Test
