@@ -85,7 +85,7 @@ class UsageTest {
     void onlyManyMissesForLongMakeANodeShort(int inFlight, int seconds, boolean isShort) {
         run(60, 10, 10, 0, 0);
         for (int second = 0; second < seconds; second++) {
-            missNanos += inFlight * 100 * PERCENT_NANOS;
+            missNanos += 100 * PERCENT_NANOS * inFlight;
             run(1, 10, 10, 0, 0);
         }
 
