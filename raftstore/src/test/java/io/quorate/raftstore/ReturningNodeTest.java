@@ -3,6 +3,7 @@ package io.quorate.raftstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.raft.message.Message;
@@ -58,7 +59,7 @@ class ReturningNodeTest {
         try (ObservedStores stores = loaded()) {
             stores.machine(3).kill();
             write(stores, 10);
-            stores.world.runFor(Duration.ofSeconds(120));
+            stores.world.runFor(Duration.ofMinutes(2));
 
             assertThat(snapshotsAfterReturn(stores)).isOne();
         }
@@ -121,6 +122,39 @@ class ReturningNodeTest {
             assertThat(countSent(stores)).as("groups whose entries were sent").isLessThan(24);
             assertThat(stores.metric(3, "log_written_bytes_total")).isLessThan(12 * CACHE_BYTES);
             stores.awaitCatchUp(3, groups);
+        }
+    }
+
+    @Test
+    void groupsThatWaitLongForTheirTurnNeedNoSnapshot() {
+        List<GroupId> groups = ObservedStores.groups(160, 1);
+        try (ObservedStores stores = ObservedStores.withOwnSegments(CONFIG, 3, groups)) {
+            stores.machine(3).kill();
+            groups.forEach(group -> stores.commit(group, 2 * WRITE_BYTES));
+            groups.forEach(group -> applySlowly(stores, group));
+
+            stores.machine(3).restart();
+            stores.awaitCatchUp(3, groups);
+
+            assertThat(stores.metric(3, "snapshots_received_total")).isZero();
+        }
+    }
+
+    @Test
+    void nothingIsKeptForANodeThatTakesNoEntries() {
+        List<GroupId> groups = ObservedStores.groups(64, 1);
+        try (ObservedStores stores = ObservedStores.withOwnSegments(CONFIG, 3, groups)) {
+            stores.machine(3).kill();
+            groups.forEach(group -> stores.commit(group, 2 * WRITE_BYTES));
+            Promise<Boolean> resumed = new Promise<>();
+            groups.forEach(group -> stores.state(3, group).beforeApply = resumed::await);
+
+            stores.machine(3).restart();
+            stores.world.runFor(Duration.ofSeconds(30));
+            resumed.complete(true);
+            stores.awaitCatchUp(3, groups);
+
+            assertThat(stores.metric(3, "snapshots_received_total")).isGreaterThan(32);
         }
     }
 

@@ -9,6 +9,7 @@ import io.quorate.raftstore.raft.PeerStatus;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /// How the log of one replica gets shorter: what the state machine holds durably, and no member needs
 /// any more, leaves it. Owned by the loop.
@@ -42,17 +43,19 @@ public final class LogCompaction {
 
     /// @param hasRoom whether the store can afford a long log of this group
     /// @param stateBytes the size of the group's state; 0 if it is unknown
+    /// @param advancesOf gives a count that rises while a member catches up in any group
     public LogCompaction(
             GroupId group,
             GroupLog log,
             SnapshotConfig config,
             long lookMillis,
             BooleanSupplier hasRoom,
-            LongSupplier stateBytes) {
+            LongSupplier stateBytes,
+            LongUnaryOperator advancesOf) {
         this.group = group;
         this.log = log;
         this.config = config;
-        this.retention = new LogRetention(config, lookMillis, hasRoom, stateBytes);
+        this.retention = new LogRetention(config, lookMillis, hasRoom, stateBytes, advancesOf);
     }
 
     /// A byte of the log is written twice and compacted, and one of a snapshot is ingested. A small snapshot costs too little

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /// Decides up to where nobody will be served from a group's log any more. The leader finds that out, and tells the others. A
 /// member that needs an earlier entry gets a snapshot. Owned by the loop.
@@ -19,6 +20,7 @@ import java.util.function.LongSupplier;
 /// | yes | yes | all | until it is replaced |
 ///
 /// Nothing is kept for a member that answers, and has taken no entries for [SnapshotConfig#logMillisKept].
+/// That time does not run while the member catches up in other groups, since the groups take turns.
 final class LogRetention {
     /// So many times [SnapshotConfig#logBytesKept] is kept for a member that catches up from a snapshot.
     private static final int CATCH_UP_FACTOR = 16;
@@ -33,6 +35,7 @@ final class LogRetention {
     private final long lookMillis;
     private final BooleanSupplier hasRoom;
     private final LongSupplier stateBytes;
+    private final LongUnaryOperator advancesOf;
 
     /// For how long each silent member has been so.
     private final TreeMap<Long, Long> silentMillis = new TreeMap<>();
@@ -40,8 +43,9 @@ final class LogRetention {
     /// The members that answer and lack entries, as one whose disk is full.
     private final TreeMap<Long, Lag> lags = new TreeMap<>();
 
-    /// @param millis for how long the member's log has ended at `match`
-    private record Lag(long match, long millis) {}
+    /// @param advances the store's count of the member's progress in catching up
+    /// @param millis for how long both have stayed the same
+    private record Lag(long match, long advances, long millis) {}
 
     /// The snapshot of each member that is catching up from one.
     private final TreeMap<Long, Long> snapshotIndexes = new TreeMap<>();
@@ -65,7 +69,9 @@ final class LogRetention {
             SnapshotConfig config,
             long lookMillis,
             BooleanSupplier hasRoom,
-            LongSupplier stateBytes) {
+            LongSupplier stateBytes,
+            LongUnaryOperator advancesOf) {
+        this.advancesOf = advancesOf;
         this.hasRoom = hasRoom;
         this.stateBytes = stateBytes;
         this.config = config;
@@ -148,9 +154,12 @@ final class LogRetention {
         if (!peer.active() || peer.awaitsSnapshot() || peer.match() >= log.lastIndex()) {
             return false;
         }
+        long advances = advancesOf.applyAsLong(peer.peer());
         long millis =
-                before == null || before.match() != peer.match() ? 0 : before.millis() + lookMillis;
-        lags.put(peer.peer(), new Lag(peer.match(), millis));
+                before == null || before.match() != peer.match() || before.advances() != advances
+                        ? 0
+                        : before.millis() + lookMillis;
+        lags.put(peer.peer(), new Lag(peer.match(), advances, millis));
         return millis > config.logMillisKept();
     }
 

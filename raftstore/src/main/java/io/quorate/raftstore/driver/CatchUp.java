@@ -4,6 +4,7 @@ import io.quorate.common.env.Env;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -34,6 +35,9 @@ public final class CatchUp {
     private final Map<Replica, Long> waiting = new LinkedHashMap<>();
     private long takenBytes;
 
+    /// For each member, the number of turns in which it took entries.
+    private final Map<Long, Long> advances = new ConcurrentHashMap<>();
+
     public CatchUp(Env env, long entryCacheBytes) {
         this.env = env;
         windowBytes = WINDOW_BYTES_PER_CACHE_BYTE * entryCacheBytes;
@@ -57,6 +61,16 @@ public final class CatchUp {
 
     boolean hasBacklog() {
         return backlogBytes.sum() >= backlogBytesMax;
+    }
+
+    /// Counts the turns of any group in which a member took entries. While the count rises, the
+    /// member's other groups only wait for their turn.
+    long advancesOf(long member) {
+        return advances.getOrDefault(member, 0L);
+    }
+
+    void advanced(long member) {
+        advances.merge(member, 1L, Long::sum);
     }
 
     /// Queues a replica, which gets a [LoopEvent.CatchUpTurn] when its turn has come.

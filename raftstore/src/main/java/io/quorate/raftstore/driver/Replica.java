@@ -162,7 +162,8 @@ public final class Replica implements Comparable<Replica> {
                         around.config(),
                         around.lookMillis(),
                         this::hasLogRoom,
-                        stateMachine::lastMeasuredBytes);
+                        stateMachine::lastMeasuredBytes,
+                        around.catchUp()::advancesOf);
         this.moving = new LogMoving(this, log, around.logRoom());
         this.logShare = around.logRoom().newShare();
         this.catchUp = new ReplicaCatchUp(this, raft, log, around.env(), around.catchUp());

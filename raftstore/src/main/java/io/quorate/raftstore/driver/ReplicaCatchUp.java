@@ -3,6 +3,7 @@ package io.quorate.raftstore.driver;
 import io.quorate.common.env.Env;
 import io.quorate.raftstore.api.CommittedEntry;
 import io.quorate.raftstore.log.GroupLog;
+import io.quorate.raftstore.raft.PeerStatus;
 import io.quorate.raftstore.raft.Raft;
 import io.quorate.raftstore.raft.message.Message;
 import java.util.List;
@@ -39,6 +40,9 @@ final class ReplicaCatchUp {
     /// The first entry of the last read that was asked for on behalf of a member.
     private long readIndex;
 
+    /// The members that lacked old entries when the turn began.
+    private List<PeerStatus> lagging = List.of();
+
     private boolean hasHeardLeader;
 
     /// The last committed entry that this replica was found to lack, until it is applied; else 0.
@@ -72,6 +76,7 @@ final class ReplicaCatchUp {
         if (turn == Turn.REQUESTED) {
             turn = Turn.HELD;
             turnEndNanos = env.clock().nanos() + TURN_NANOS;
+            lagging = raft.peers().stream().filter(peer -> peer.match() < readIndex).toList();
             raft.entriesFetched();
         }
     }
@@ -82,8 +87,16 @@ final class ReplicaCatchUp {
                 && (env.clock().nanos() - turnEndNanos >= 0
                         || raft.peers().stream()
                                 .noneMatch(peer -> peer.active() && peer.match() < readIndex))) {
+            raft.peers().stream()
+                    .filter(this::hasAdvanced)
+                    .forEach(peer -> store.advanced(peer.peer()));
             endTurn();
         }
+    }
+
+    private boolean hasAdvanced(PeerStatus now) {
+        return lagging.stream()
+                .anyMatch(then -> then.peer() == now.peer() && then.match() < now.match());
     }
 
     void endTurn() {

@@ -37,7 +37,13 @@ class LogCompactionTest {
             GroupLog log = file.openGroup(GROUP, new EntryCache(0));
             LogCompaction compaction =
                     new LogCompaction(
-                            GROUP, log, SnapshotConfig.STANDARD, 1_000, () -> false, () -> 0);
+                            GROUP,
+                            log,
+                            SnapshotConfig.STANDARD,
+                            1_000,
+                            () -> false,
+                            () -> 0,
+                            _ -> 0);
             long durable = 0;
             int asked = 0;
             for (long index = 1; index <= 600; index++) {
@@ -76,13 +82,14 @@ class LogCompactionTest {
             file.write(batch);
             log.appended(item);
             SnapshotConfig tenEntries = new SnapshotConfig(10_500, 600_000, 1, 1, 1, 1);
-            LogRetention filled = new LogRetention(tenEntries, 1_000, () -> false, () -> 0);
+            LogRetention filled = new LogRetention(tenEntries, 1_000, () -> false, () -> 0, _ -> 0);
             filled.look(List.of(new PeerStatus(2, true, 0, 21, true, true)), log);
             assertThat(filled.unneededIndex()).isEqualTo(20);
             filled.look(List.of(new PeerStatus(2, true, 30, 31, true, false)), log);
             assertThat(filled.unneededIndex()).isEqualTo(30);
 
-            LogRetention lagging = new LogRetention(tenEntries, 1_000, () -> false, () -> 0);
+            LogRetention lagging =
+                    new LogRetention(tenEntries, 1_000, () -> false, () -> 0, _ -> 0);
             lagging.look(List.of(new PeerStatus(2, false, 30, 31, true, false)), log);
             assertThat(lagging.unneededIndex()).isEqualTo(90);
         }
