@@ -7,13 +7,17 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.sim.SimWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -39,6 +43,7 @@ class MassElectionTest {
 
     private final SimWorld world = new SimWorld(1);
     private final Map<NodeId, List<RaftGroup>> groups = new TreeMap<>();
+    private final Map<NodeId, RaftStore> stores = new TreeMap<>();
 
     @AfterEach
     void close() {
@@ -95,6 +100,42 @@ class MassElectionTest {
         assertThat(stalls()).isZero();
     }
 
+    @Test
+    void mostGroupsServeWhileANodeHandsOverAll() {
+        start(10_000);
+        stores.forEach(
+                (node, store) -> world.run(world.machine(node).env(), () -> place(node, store)));
+        world.runFor(Duration.ofSeconds(3));
+        RaftStore home = stores.get(HOME);
+        world.machine(HOME)
+                .env()
+                .tasks()
+                .start("drain", () -> home.resign(Duration.ofSeconds(30).toNanos()));
+
+        LongSummaryStatistics unserved = new LongSummaryStatistics();
+        awaitWithin(
+                "the others serve all groups",
+                world.nowNanos(),
+                Duration.ofSeconds(10),
+                () -> {
+                    unserved.accept(
+                            IntStream.range(0, GROUPS).filter(group -> !hasLease(group)).count());
+                    return groups.get(HOME).stream().noneMatch(group -> group.status().leading())
+                            && all(this::hasLease);
+                });
+
+        System.out.printf("groups without a lease: at most %d%n", unserved.getMax());
+        assertThat(unserved.getMax()).as("groups without a lease").isLessThan(GROUPS / 3);
+        assertThat(stalls()).isZero();
+    }
+
+    private void place(NodeId node, RaftStore store) {
+        store.place(
+                NodeDirectory.open(world.machine(node).disk(), node, ClusterMap.ofIds(NODES)),
+                PlacementConfig.STANDARD,
+                _ -> {});
+    }
+
     private void start(long stepNanos) {
         NODES.forEach(node -> world.machine(node).start(this::open));
         awaitWithin("groups are born", 0, Duration.ofSeconds(30), () -> all(this::hasLease));
@@ -111,6 +152,7 @@ class MassElectionTest {
             opened.add(store.open(id, NODES, new ListMachine(new Mailbox<>(), false)));
         }
         groups.put(env.node(), opened);
+        stores.put(env.node(), store);
     }
 
     private void kill(NodeId node) {

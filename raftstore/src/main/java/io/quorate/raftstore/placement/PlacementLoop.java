@@ -38,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -68,7 +69,6 @@ public final class PlacementLoop {
     private static final long AMPLE_BYTES_MIN = 8L << 30;
     private static final long SPARE_BYTES_MIN = 1L << 30;
     private static final long RESIGN_POLL_NANOS = 20 * NANOS_PER_MILLI;
-    private static final int POLLS_PER_RESIGN_ATTEMPT = 25;
 
     private final Env env;
     private final Store store;
@@ -88,6 +88,9 @@ public final class PlacementLoop {
     private final Periodic loop;
     private volatile Greeting.Stats stats = Greeting.Stats.EMPTY;
     private volatile boolean isStopping;
+
+    /// The calls of [#resign] that are running, and pace the hand-over of this node's groups.
+    private final AtomicInteger resignations = new AtomicInteger();
 
     /// Also before it may be told in heartbeats. Null before the first round.
     private volatile @Nullable Usage usage;
@@ -297,23 +300,30 @@ public final class PlacementLoop {
 
     /// As [io.quorate.raftstore.RaftStore#resign].
     public void resign(long timeoutNanos) {
-        isStopping = true;
-        heartbeats.announce();
-        long deadline = env.clock().nanos() + timeoutNanos;
-        for (int poll = 0; env.clock().nanos() - deadline < 0; poll++) {
-            Map<LocalGroup, NodeId> heirs = heirs(heartbeats.roster(), poll);
-            if (heirs.isEmpty()) {
-                return;
-            }
-            if (poll % POLLS_PER_RESIGN_ATTEMPT == 0) {
-                log.info("node stops, leadership handed over groups={}", heirs.size());
-                heirs.forEach(LocalGroup::handOver);
-            }
-            env.tasks().sleepNanos(RESIGN_POLL_NANOS);
+        resignations.incrementAndGet();
+        try {
+            isStopping = true;
+            heartbeats.announce();
+            handOverAll(timeoutNanos);
+        } finally {
+            resignations.decrementAndGet();
         }
-        log.warn(
-                "leadership not handed over in time groups={}",
-                heirs(heartbeats.roster(), 0).size());
+    }
+
+    private void handOverAll(long timeoutNanos) {
+        long deadline = env.clock().nanos() + timeoutNanos;
+        Resignation resignation = new Resignation(env.node());
+        int left = resignation.poll(store.groups(), heartbeats.roster());
+        if (left > 0) {
+            log.info("node stops, leadership handed over groups={}", left);
+        }
+        while (left > 0 && env.clock().nanos() - deadline < 0) {
+            env.tasks().sleepNanos(RESIGN_POLL_NANOS);
+            left = resignation.poll(store.groups(), heartbeats.roster());
+        }
+        if (left > 0) {
+            log.warn("leadership not handed over in time groups={}", left);
+        }
     }
 
     /// As [io.quorate.raftstore.RaftStore#resume].
@@ -350,7 +360,7 @@ public final class PlacementLoop {
         Fault handicap = stats.leaders() == 0 ? null : roster.sightOf(env.node()).handicap();
         evacuationRounds = handicap == null ? 0 : evacuationRounds + 1;
         if (store.isDiskFull()) {
-            heirs(roster, 0)
+            heirs(roster)
                     .forEach((group, heir) -> {
                         log.info(
                                 "disk full, leadership handed over group={} to={}",
@@ -360,7 +370,9 @@ public final class PlacementLoop {
                     });
         } else if (isStopping) {
             // A drained node still votes, and may win an election.
-            heirs(roster, 0).forEach(LocalGroup::handOver);
+            if (resignations.get() == 0) {
+                heirs(roster).forEach(LocalGroup::handOver);
+            }
         } else if (handicap != null) {
             evacuate(roster, handicap);
         }
@@ -437,12 +449,11 @@ public final class PlacementLoop {
     }
 
     /// The groups that are led here and can be led elsewhere. Those with the same voters stay together.
-    private Map<LocalGroup, NodeId> heirs(Roster roster, int attempt) {
+    private Map<LocalGroup, NodeId> heirs(Roster roster) {
         Map<LocalGroup, NodeId> heirs = new LinkedHashMap<>();
         for (LocalGroup group : store.groups()) {
             GroupStatus status = group.status();
-            NodeId heir =
-                    status.leading() ? roster.heir(status.members(), env.node(), attempt) : null;
+            NodeId heir = status.leading() ? roster.heir(status.members(), env.node(), 0) : null;
             if (heir != null) {
                 heirs.put(group, heir);
             }
