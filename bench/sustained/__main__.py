@@ -96,7 +96,8 @@ def rate(slices: list[Slice]) -> float:
 
 
 HEADER = (f"| Minute | Quorate, tps | PostgreSQL, tps | Ratio | ms for {' / '.join(workload.SCRIPTS)} "
-          "| Stored versions, MB | Sweep lag, s | Disk, MB | Resident, MB | Live heap, MB |\n" + "|---" * 10 + "|")
+          "| Stored versions, MB | Sweep lag, s | Disk, MB | Outside the heap, MB | Live heap, MB | Resident heap, MB |\n"
+          + "|---" * 11 + "|")
 
 
 def row(number: int, minute: Minute) -> str:
@@ -107,7 +108,7 @@ def row(number: int, minute: Minute) -> str:
              f"{minute.quorate_per_second / minute.postgres_per_second:.2f}",
              " / ".join(f"{millis:.1f}" for millis in minute.latency_millis.values()),
              by_node("history_bytes", 1e6), by_node("sweep_lag_seconds", 1), by_node("disk_bytes", 1e6),
-             by_node("resident_bytes", 1e6), by_node("live_heap_bytes", 1e6)]
+             by_node("native_bytes", 1e6), by_node("live_heap_bytes", 1e6), by_node("resident_heap_bytes", 1e6)]
     return f"| {' | '.join(map(str, cells))} |"
 
 

@@ -21,10 +21,11 @@ def read_node(port: int, data: Path) -> Node:
     if missing:
         raise Failure(f"the node on port {port} lacks the metric {', '.join(missing)}; measure a build that has it")
     pid = listener(port)
-    resident_bytes = int(Path(f"/proc/{pid}/statm").read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE")
+    live_bytes, addresses = _heap(pid)
+    heap_bytes, native_bytes = _resident_bytes(pid, addresses)
     # The reserve is a file of constant size, which would make any growth look small.
     return Node(int(metrics[HISTORY]), int(metrics[SWEEP_LAG]), _disk_bytes(data) - int(metrics[RESERVE]),
-                resident_bytes, _live_heap_bytes(pid))
+                native_bytes, live_bytes, heap_bytes)
 
 
 def _disk_bytes(data: Path) -> int:
@@ -38,13 +39,21 @@ def _disk_bytes(data: Path) -> int:
     return blocks * BLOCK_BYTES
 
 
-def _live_heap_bytes(pid: int) -> int:
-    """The heap in use after a full collection."""
+def _resident_bytes(pid: int, heap: range) -> tuple[int, int]:
+    """Returns the resident memory inside and outside the heap."""
+    sums = {True: 0, False: 0}
+    for start, kilobytes in re.findall(r"^([0-9a-f]+)-.*?^Rss: +(\d+)", Path(f"/proc/{pid}/smaps").read_text(), re.M | re.S):
+        sums[int(start, 16) in heap] += 1024 * int(kilobytes)
+    return sums[True], sums[False]
+
+
+def _heap(pid: int) -> tuple[int, range]:
+    """Returns the heap in use after a full collection, and the heap's addresses."""
     jcmd = Path(f"/proc/{pid}/exe").resolve().with_name("jcmd")
     if not jcmd.exists():
         raise Failure(f"{jcmd} is missing; set JAVA_HOME to a JDK")
     output = run([str(jcmd), str(pid), "-f", "/dev/stdin"], "GC.run\nGC.heap_info\n")
-    used = re.search(r"garbage-first heap.* used (\d+)K", output)
+    used = re.search(r"garbage-first heap.* used (\d+)K \[(0x\w+), (0x\w+)\)", output)
     if not used:
         raise Failure(f"jcmd shows no heap of the default collector, G1:\n{output}")
-    return int(used[1]) * 1024
+    return int(used[1]) * 1024, range(int(used[2], 16), int(used[3], 16))

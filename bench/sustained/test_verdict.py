@@ -24,7 +24,7 @@ def made_up(kept: Callable[[int], float] = sawtooth, speed: Callable[[int], floa
         postgres = 600 * speed(n)
         counts.append(round(40 * postgres * ratio(n)))
         history = VERSION_BYTES * sum(counts[-round(kept(n)):])
-        node = Node(history, 30, 60 * MB + history // 2, 900 * MB, (100 + n % 3 * 5) * MB)
+        node = Node(history, 30, 60 * MB + history // 2, 900 * MB, (100 + n % 3 * 5) * MB, 20 * n * MB)
         minutes.append(Minute(postgres * ratio(n), postgres, counts[-1], {}, [node, node, third(n, node)]))
     return Run(minutes)
 
@@ -61,7 +61,7 @@ class VerdictTest(unittest.TestCase):
         self.assertEqual(failed(made_up(third=lambda _, node: node._replace(history_bytes=0))), ["Collection"])
 
     def test_growth_on_one_node_fails(self) -> None:
-        for field, megabytes, name in (("disk_bytes", 5, "Disk"), ("resident_bytes", 10, "Resident memory"),
+        for field, megabytes, name in (("disk_bytes", 5, "Disk"), ("native_bytes", 10, "Resident memory"),
                                        ("live_heap_bytes", 3, "Live heap")):
             def growing(n: int, node: Node, field: str = field, step: int = megabytes * MB) -> Node:
                 return node._replace(**{field: getattr(node, field) + n * step})

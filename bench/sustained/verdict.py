@@ -12,8 +12,9 @@ class Node(NamedTuple):
     history_bytes: int
     sweep_lag_seconds: int
     disk_bytes: int
-    resident_bytes: int
+    native_bytes: int  # resident outside the heap
     live_heap_bytes: int
+    resident_heap_bytes: int  # rises to the fixed size of the heap as its pages are first used, so it is not judged
 
 
 class Minute(NamedTuple):
@@ -68,7 +69,7 @@ class Run:
             self._growth("Stored versions, for each recent transaction,", 0.05,
                          lambda n, node: node.history_bytes / self._recent_transactions(n)),
             self._growth("Disk", 0.1, lambda _, node: node.disk_bytes, follows_writes=True),
-            self._growth("Resident memory", 0.05, lambda _, node: node.resident_bytes),
+            self._growth("Resident memory outside the heap", 0.05, lambda _, node: node.native_bytes),
             self._growth("Live heap", 0.05, lambda _, node: node.live_heap_bytes),
             self._rate(),
             self._catching_up(),
