@@ -2,7 +2,7 @@
 # shellcheck disable=SC2034,SC2154 # it shares variables with the scripts that it sources
 # Data beyond memory, on Quorate and on PostgreSQL in turn. The table has random keys and two indexes, and both sides have the same cache.
 #
-#   bench/size.sh                    both parts, with rows of 1.5 kB
+#   bench/size.sh                    the parts slow and three, with rows of 1.5 kB
 #   ROW_BYTES=100 bench/size.sh      the same bytes in short rows, which take much longer to load
 #   PARTS=slow bench/size.sh         one node, for which each read of a data file takes 1 ms
 #   PARTS=three bench/size.sh        three processes beside two standbys, with their files evicted from the page cache
@@ -18,7 +18,21 @@
 #
 # Needs Linux, Debian's postgresql-15, python3, a C compiler, Maven for the build, and free disk for 15 times the data. Fails if an
 # answer is wrong.
+#
+# Two further parts operate three processes of Quorate alone, with their default memory, beside a steady load. They fail if a step
+# misses a requirement, and need Debian's python3-psycopg and free disk for six times the data.
+#
+#   PARTS=operate KEPT=/data/10 bench/size.sh                  10 GB on each node; KEPT keeps the data and the results for the next run
+#   PARTS=operate KEPT=/data/10 STEPS="kill check" bench/size.sh    only these steps; STEPS="" only prints the results
+#   PARTS=operate KEPT=/data/1 GIGABYTES=1 bench/size.sh
+#   PARTS=operate KEPT=/data/10 SMALLER=/data/1 STEPS="" bench/size.sh    also judges the growth from one size to the other
+#   PARTS=regions bench/size.sh                                0.2 GB in 10,000 regions
+#
+#   STEPS="idle kill away rebuild join decommission index analyze backup incremental restore delete space check"
+#   STATEMENTS_PER_SECOND=400    AWAY_MINUTES=20    WARM_UP_SECONDS=90    IDLE_SECONDS=60    REGIONS=10000
 set -euo pipefail
+if [ -n "${KEPT:-}" ]; then KEPT=$(realpath -m "$KEPT"); fi
+if [ -n "${SMALLER:-}" ]; then SMALLER=$(realpath "$SMALLER"); fi
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 part=${PARTS:-slow three}
@@ -27,10 +41,16 @@ if [[ $part == *" "* ]]; then
   exit
 fi
 
+operate() { # gigabytes regions
+  GIGABYTES=${GIGABYTES:-$1} REGIONS=${REGIONS:-$2} PYTHONPATH=bench/failover exec "${PYTHON:-/usr/bin/python3}" -B bench/operate
+}
+
 case $part in
+  operate) operate 10 0 ;;
+  regions) operate 0.2 10000 ;;
   slow) read -r megabytes cache delay nodes turns <<<"400 64 1000 1 1" ;;
   three) read -r megabytes cache delay nodes turns <<<"1600 512 0 3 8" ;;
-  *) echo "PARTS takes slow and three, not $part" >&2; exit 2 ;;
+  *) echo "PARTS takes slow, three, operate and regions, not $part" >&2; exit 2 ;;
 esac
 megabytes=${MEGABYTES:-$megabytes}
 cache=${CACHE_MEGABYTES:-$cache}
