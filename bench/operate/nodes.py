@@ -6,7 +6,7 @@ import shutil
 import signal
 import subprocess
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
@@ -56,9 +56,9 @@ class Node:
         self.process: subprocess.Popen | None = None
         self._ended = self._current = Usage(0, 0, 0)
 
-    def start(self, join: Iterable["Node"]) -> None:
+    def start(self, *options: str) -> None:
         command = [QUORATE, "node", "--data", str(self.data), "--listen", self.address, "--pg-port", str(self.sql_port),
-                   "--http-port", str(self.http_port), "--join", ",".join(node.address for node in join)]
+                   "--http-port", str(self.http_port), *options]
         with open(self.log, "a") as log:
             self.process = subprocess.Popen(command, stdout=log, stderr=log, start_new_session=True)
 
@@ -139,10 +139,9 @@ class Cluster:
         """Starts the stored nodes, or bootstraps a cluster of this many."""
         stored = [node for node in self.slots if node.data.exists()]
         nodes = stored or self.slots[:count]
-        for node in nodes:
-            node.start(nodes)
-        if not stored:
-            command("init", "--join", ",".join(node.address for node in nodes))
+        peers = ",".join(f"{number}={node.address}" for number, node in enumerate(nodes, 1))
+        for number, node in enumerate(nodes, 1):
+            node.start(*([] if stored else ["--id", str(number), "--peers", peers]))
         wait_until("the nodes are ready", lambda: all(node.is_ready() for node in nodes))
         self.await_health()
 

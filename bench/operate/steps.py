@@ -200,7 +200,7 @@ class Steps:
     def _start(self, node: Node) -> float:
         """Starts the node, and returns the seconds until it is ready."""
         began = time.monotonic()
-        node.start([*self.cluster.running(), node])
+        node.start("--join", ",".join(other.address for other in self.cluster.running()))
         wait_until("the node is ready", node.is_ready)
         return time.monotonic() - began
 

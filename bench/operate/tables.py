@@ -23,6 +23,7 @@ NOTE_BYTES = ROW_BYTES - 16 - 8 - 16 - 4
 ROWS_PER_ACCOUNT = 10
 ROWS_PER_COPY = 5_000
 ACCOUNTS_PER_BATCH = 100
+SPLITS_PER_SESSION = 1_000
 DELETING = -1  # in `loaded`, while a part is being deleted
 
 
@@ -80,9 +81,14 @@ class Tables:
         """Splits `item` evenly, unless it has that many regions."""
         if len(node.rows("show regions from table item")) >= regions:
             return
-        with node.connect() as connection:
-            for n in reversed(range(1, regions)):
-                connection.execute(f"alter table item split at ('{uuid.UUID(int=(n << 128) // regions)}')")
+
+        def split_from(first: int) -> None:
+            with node.connect() as connection:
+                for n in reversed(range(first, min(regions, first + SPLITS_PER_SESSION))):
+                    connection.execute(f"alter table item split at ('{uuid.UUID(int=(n << 128) // regions)}')")
+
+        with ThreadPoolExecutor(10) as pool:
+            list(pool.map(split_from, range(1, regions, SPLITS_PER_SESSION)))
 
     def change_one_percent(self, node: Node) -> int:
         """Gives the rows of every hundredth account of `item` a new text, and returns the number of rows."""
