@@ -14,7 +14,7 @@ from clusters import Failure
 from nodes import Node, wait_until
 from tables import key
 
-CLIENTS = 12
+CLIENTS = 36
 READ = "select amount, digest, note from item where id = %s"
 UPDATE = "update item set amount = amount + 1 where id = %s returning amount"
 
