@@ -27,6 +27,15 @@ public final class Cancellation {
     private static final Work UNSTOPPABLE = new Work(new Cancellation(), null);
 
     private final Promise<String> reason = new Promise<>();
+    private final boolean isMaintenance;
+
+    public Cancellation() {
+        this(false);
+    }
+
+    private Cancellation(boolean isMaintenance) {
+        this.isMaintenance = isMaintenance;
+    }
 
     /// What one thread does under a cancellation. Owned by that thread.
     private static final class Work {
@@ -53,18 +62,19 @@ public final class Cancellation {
 
     /// Does work that this cancellation ends, and no other that held before.
     public void run(Env env, Runnable body) {
-        ScopedValue.where(WORK, new Work(this, new Turn(env))).run(body);
+        ScopedValue.where(WORK, new Work(this, new Turn(env, isMaintenance))).run(body);
     }
 
     /// As [#run], for work with a result.
     public <T> T call(Env env, Supplier<T> body) {
-        return ScopedValue.where(WORK, new Work(this, new Turn(env))).call(body::get);
+        return ScopedValue.where(WORK, new Work(this, new Turn(env, isMaintenance)))
+                .call(body::get);
     }
 
     /// As [#call], and binds further scoped values in the same step. A nested scope adds several
     /// frames, which a virtual thread saves and restores at each wait.
     public <T> T callWith(Env env, ScopedValue.Carrier bindings, Supplier<T> body) {
-        return bindings.where(WORK, new Work(this, new Turn(env))).call(body::get);
+        return bindings.where(WORK, new Work(this, new Turn(env, isMaintenance))).call(body::get);
     }
 
     /// As [#call], but the calling thread's cancellation ends the work too.
@@ -77,6 +87,18 @@ public final class Cancellation {
         } finally {
             outer.removeListener(forward);
         }
+    }
+
+    /// Does bulk work that blocks no statement, under the calling thread's cancellation. The work
+    /// pauses in [#check] and at its end while statements need the machine.
+    public static <T> T callAsMaintenance(Env env, Supplier<T> body) {
+        Supplier<T> paced =
+                () -> {
+                    T result = body.get();
+                    Check.present(work().turn, "the work has a cancellation").goOn();
+                    return result;
+                };
+        return new Cancellation(true).callNested(env, () -> Priority.BULK.call(paced));
     }
 
     /// Does work that nothing ends.

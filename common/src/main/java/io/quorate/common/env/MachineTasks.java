@@ -151,6 +151,18 @@ public final class MachineTasks implements Tasks {
     }
 
     @Override
+    public void noteStatement() {
+        if (scheduler != null) {
+            scheduler.maintenance().noteStatement();
+        }
+    }
+
+    @Override
+    public long chargeMaintenance(long stepNanos) {
+        return scheduler == null ? 0 : scheduler.maintenance().charge(stepNanos, System.nanoTime());
+    }
+
+    @Override
     public void lookOut(BooleanSupplier hasCome, long nanos) {
         turns.lookOut(hasCome, nanos);
     }

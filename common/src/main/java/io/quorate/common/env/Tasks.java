@@ -64,6 +64,14 @@ public interface Tasks {
     /// does so for many milliseconds calls this now and then, or others wait as long.
     void letOthersRun();
 
+    /// Notes that a client's statement begins, for which [maintenance][Cancellation#callAsMaintenance] leaves room.
+    default void noteStatement() {}
+
+    /// Counts a step of maintenance, and returns for how many nanoseconds its thread must pause.
+    default long chargeMaintenance(long stepNanos) {
+        return 0;
+    }
+
     /// Notes that a loop has done one step for one item, such as a Raft group. Code takes no time in
     /// a simulation, so that may charge the calling thread for the step.
     default void noteStep() {}

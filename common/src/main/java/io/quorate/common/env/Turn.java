@@ -1,5 +1,7 @@
 package io.quorate.common.env;
 
+import io.quorate.common.env.scheduler.WorkClass;
+
 /// The turn of a virtual thread that computes for long: it ends each millisecond, so that others run, too,
 /// and whoever wants to stop it is one of them. For one thread.
 final class Turn {
@@ -12,9 +14,16 @@ final class Turn {
     private long startNanos;
     private boolean isFirst;
 
-    Turn(Env env) {
+    private final boolean isMaintenance;
+
+    /// The end of the last step of maintenance, and of its pause.
+    private long pacedNanos;
+
+    Turn(Env env, boolean isMaintenance) {
         this.env = env;
+        this.isMaintenance = isMaintenance;
         begin();
+        pacedNanos = startNanos;
     }
 
     /// The thread did not compute until now.
@@ -25,6 +34,9 @@ final class Turn {
 
     /// To be called now and then.
     void goOn() {
+        if (isMaintenance) {
+            pace();
+        }
         long nanos = env.clock().nanos() - startNanos;
         if (nanos >= NANOS
                 || (isFirst && nanos >= FIRST_BULK_NANOS && Priority.current().isBulk())) {
@@ -33,6 +45,20 @@ final class Turn {
             env.tasks().letOthersRun();
             begin();
             isFirst = false;
+        }
+    }
+
+    /// Pauses maintenance that is ahead of its allowance. A step includes its waits, because other
+    /// threads and nodes work for it meanwhile. A thread that holds a latch has another work class,
+    /// and does not pause.
+    private void pace() {
+        long stepNanos = env.clock().nanos() - pacedNanos;
+        if (stepNanos >= NANOS && WorkClass.current() == Priority.BULK) {
+            long pauseNanos = env.tasks().chargeMaintenance(stepNanos);
+            if (pauseNanos > 0) {
+                Cancellation.sleep(env, pauseNanos);
+            }
+            pacedNanos = env.clock().nanos();
         }
     }
 }

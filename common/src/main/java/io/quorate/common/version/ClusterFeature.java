@@ -23,6 +23,7 @@ public enum ClusterFeature {
     DEFERRED_READER_WAITS(7, "a schema change that waits for its readers at a later statement"),
     COPY_PROGRESS(7, "a report of how far the copying of replicas is"),
     BUILD_DISK_SPACE(7, "a report of the free disk space beside a build's runs"),
+    PACED_BUILDS(7, "a scan task that says whether its build is concurrent"),
     CARRIED_VALUES(7, "a log entry with the long values that its replicas would read"),
     BLOCK_COUNTS(7, "a call whose handler counts the blocks that it reads"),
     STORED_COLLECTION(

@@ -5,6 +5,7 @@ import io.quorate.common.codec.BlockCompression;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.Priority;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.raft.message.Message;
@@ -17,6 +18,7 @@ import io.quorate.raftstore.wire.TransferStep;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,9 +51,11 @@ final class SnapshotSender {
     /// @param wanted asked between chunks
     Status send(SnapshotOrder order, SnapshotSource source, BooleanSupplier wanted) {
         try (ChunkReader chunks = new ChunkReader(source, config.chunkBytes())) {
-            // A thread yields the CPU only under a cancellation.
-            return new Cancellation()
-                    .call(env, () -> new Transfer(order, source, chunks).run(wanted));
+            Supplier<Status> transfer = () -> new Transfer(order, source, chunks).run(wanted);
+            // The oracle's few bytes are not bulk work.
+            return Priority.current().isBulk()
+                    ? Cancellation.callAsMaintenance(env, transfer)
+                    : transfer.get();
         }
     }
 

@@ -47,6 +47,11 @@ final class Parallelism {
         return new Parallelism(processors, Parallelism::readIdleNanos, System.nanoTime());
     }
 
+    /// Returns the idle time of all processors so far; negative if unknown.
+    long idleNanos() {
+        return idleNanos.getAsLong();
+    }
+
     int processors() {
         return processors;
     }

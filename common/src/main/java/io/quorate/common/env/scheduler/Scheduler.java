@@ -21,6 +21,7 @@ public final class Scheduler {
     private final JdkInternals jdk;
     private final Parallelism parallelism;
     private final Watchdog watchdog;
+    private final MaintenancePacer maintenance;
     private final List<Shard> shards;
     private final List<Shard> peerShards;
     private final Map<String, CpuMeter> eventLoops = new TreeMap<>();
@@ -30,6 +31,7 @@ public final class Scheduler {
         this.parallelism = parallelism;
         watchdog = new Watchdog(new Supervision(), parallelism);
         int processors = parallelism.processors();
+        maintenance = new MaintenancePacer(processors, parallelism::idleNanos, System.nanoTime());
         if (processors < SHARDED_PROCESSORS_MIN) {
             shards = List.of(new Shard(1, parallelism, slotsMax, watchdog, null));
             peerShards = List.of();
@@ -66,6 +68,10 @@ public final class Scheduler {
 
     public List<Shard> peerShards() {
         return peerShards.isEmpty() ? shards : peerShards;
+    }
+
+    public MaintenancePacer maintenance() {
+        return maintenance;
     }
 
     public int eventLoopCount() {

@@ -49,6 +49,16 @@ record ThrottledTasks(Env env, FaultInjector faults) implements Tasks {
     }
 
     @Override
+    public void noteStatement() {
+        env.tasks().noteStatement();
+    }
+
+    @Override
+    public long chargeMaintenance(long stepNanos) {
+        return env.tasks().chargeMaintenance(stepNanos);
+    }
+
+    @Override
     public void letOthersRun() {
         env.tasks().letOthersRun();
         awaitRunning();

@@ -2,8 +2,8 @@ package io.quorate.sql.backup;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Priority;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
@@ -118,7 +118,7 @@ public final class Backups implements BackupService {
                     ErrorCode.PROTOCOL_VIOLATION,
                     "a backup reads a range of keys at a past timestamp");
         }
-        return Priority.BULK.call(() -> transactions.export(query));
+        return Cancellation.callAsMaintenance(env, () -> transactions.export(query));
     }
 
     @Override

@@ -71,7 +71,8 @@ public final class TableSampler {
                 (task, _) -> {
                     InternalTransaction reader = transactions.readAt(task.snapshot());
                     try {
-                        return task.run(env, codec.read(task.code()), reader, regions);
+                        return Cancellation.callAsMaintenance(
+                                env, () -> task.run(env, codec.read(task.code()), reader, regions));
                     } finally {
                         reader.rollback();
                     }

@@ -30,6 +30,7 @@ public final class Cancels {
     ///
     /// @param bindings the other scoped values of the request
     public <T> T attend(ScopedValue.Carrier bindings, Supplier<T> request) {
+        env.tasks().noteStatement();
         try {
             return Demotion.watch(() -> fresh().callWith(env, bindings, request));
         } finally {

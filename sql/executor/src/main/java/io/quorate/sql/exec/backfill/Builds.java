@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.backfill;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.exec.coprocessor.ExprCodec;
@@ -45,9 +46,17 @@ public final class Builds {
         node.jobs()
                 .serve(
                         ScanTask.TYPE,
-                        (task, resources) -> node.accounted(() -> task.run(node, resources)));
-        node.jobs().serve(LoadTask.TYPE, (task, _) -> task.run(node));
+                        (task, resources) ->
+                                paced(
+                                        task.isShared(),
+                                        () -> node.accounted(() -> task.run(node, resources))));
+        node.jobs().serve(LoadTask.TYPE, (task, _) -> paced(task.isShared(), () -> task.run(node)));
         node.env().network().serve(RunFetch.SERVICE, (_, fetch) -> fetch.answer(node.jobs()));
+    }
+
+    /// Runs a task of a concurrent build as maintenance. Any other build blocks writers, and runs at full speed.
+    private <T> T paced(boolean isShared, Supplier<T> task) {
+        return isShared ? Cancellation.callAsMaintenance(node.env(), task) : task.get();
     }
 
     /// Writes the keys for all rows of the mapping's source.

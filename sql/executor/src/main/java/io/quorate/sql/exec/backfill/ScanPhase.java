@@ -3,6 +3,7 @@ package io.quorate.sql.exec.backfill;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.exec.spill.FileQuota;
 import io.quorate.sql.internal.job.TaskQueue;
@@ -107,7 +108,9 @@ final class ScanPhase {
                         build.sizes().scanBytes(),
                         build.sizes().sampleBytes(),
                         build.limits().quotaBytes(),
-                        build.limits().fileQuota().bytesMax());
+                        build.limits().fileQuota().bytesMax(),
+                        ClusterFeature.PACED_BUILDS.isActive(build.node().env())
+                                && build.owner() instanceof BuildOwner.Concurrent);
         submit(
                 task,
                 false,

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param plan a [BuildPlan]
 /// @param round the start timestamp of its round; runs of earlier rounds are deleted
 /// @param rowIds what new hidden row ids begin with
+/// @param isShared whether writers go on during the build; false before [ClusterFeature#PACED_BUILDS]
 record ScanTask(
         ByteSlice plan,
         KeyRange range,
@@ -33,7 +34,8 @@ record ScanTask(
         long bytesMax,
         int sampleBytes,
         long memoryBytes,
-        long fileBytesMax) {
+        long fileBytesMax,
+        @Added(1) boolean isShared) {
     static final TaskType<ScanTask, Output> TYPE =
             new TaskType<>(
                     "build-scan",

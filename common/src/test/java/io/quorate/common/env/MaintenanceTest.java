@@ -1,0 +1,90 @@
+package io.quorate.common.env;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.common.error.QuorateException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+
+/// Checks which work is charged as maintenance, under tasks that ask for a pause three times as long as each step.
+final class MaintenanceTest {
+    private static final long MILLIS = 1_000_000;
+
+    private long nowNanos;
+    private final List<Long> chargedMillis = new ArrayList<>();
+    private Runnable inPause = () -> {};
+    private final Clock clock = fake(Clock.class, (_, _) -> nowNanos);
+    private final Tasks tasks = fake(Tasks.class, this::callTasks);
+    private final Env env = fake(Env.class, (name, _) -> name.equals("clock") ? clock : tasks);
+
+    @Test
+    void maintenancePausesAtItsChecksAndAtItsEnd() {
+        Priority priority =
+                Cancellation.callAsMaintenance(
+                        env,
+                        () -> {
+                            step(2);
+                            nowNanos += 5 * MILLIS;
+                            return Priority.current();
+                        });
+        assertThat(priority).isEqualTo(Priority.BULK);
+        assertThat(chargedMillis).containsExactly(2L, 5L);
+        assertThat(nowNanos).isEqualTo(4 * 7 * MILLIS);
+    }
+
+    @Test
+    void otherBulkWorkIsNotCharged() {
+        new Cancellation().call(env, () -> Priority.BULK.call(() -> step(2)));
+        assertThat(chargedMillis).isEmpty();
+    }
+
+    @Test
+    void maintenanceDoesNotPauseWhileItHoldsALatch() {
+        long releasedNanos =
+                Cancellation.callAsMaintenance(
+                        env, () -> Priority.inheriting(() -> false, () -> step(2)));
+        assertThat(releasedNanos).isEqualTo(2 * MILLIS);
+        assertThat(chargedMillis).containsExactly(2L);
+    }
+
+    @Test
+    void theCallersCancellationEndsMaintenanceThatPauses() {
+        Cancellation statement = new Cancellation();
+        inPause = () -> statement.cancel("stopped");
+        assertThatThrownBy(() ->
+                        statement.call(
+                                env, () -> Cancellation.callAsMaintenance(env, () -> step(2))))
+                .isInstanceOf(QuorateException.class)
+                .hasMessage("stopped");
+    }
+
+    private long step(long millis) {
+        nowNanos += millis * MILLIS;
+        Cancellation.check();
+        return nowNanos;
+    }
+
+    private Object callTasks(String name, Object[] arguments) {
+        if (name.equals("chargeMaintenance")) {
+            chargedMillis.add((Long) arguments[0] / MILLIS);
+            return 3 * (Long) arguments[0];
+        }
+        if (name.equals("parkNanos")) {
+            inPause.run();
+            nowNanos += (Long) arguments[0];
+        }
+        return null;
+    }
+
+    private static <T> T fake(Class<T> type, BiFunction<String, Object[], Object> calls) {
+        return type.cast(
+                Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
+                        (_, method, arguments) -> calls.apply(method.getName(), arguments)));
+    }
+}
