@@ -54,11 +54,13 @@ class Node:
         self.address = f"{HOST}:{peer_port}"
         self.url = f"postgresql://{HOST}:{self.sql_port}"
         self.process: subprocess.Popen | None = None
+        self.started = 0.0
         self._ended = self._current = Usage(0, 0, 0)
 
     def start(self, *options: str) -> None:
         command = [QUORATE, "node", "--data", str(self.data), "--listen", self.address, "--pg-port", str(self.sql_port),
                    "--http-port", str(self.http_port), *options]
+        self.started = time.monotonic()
         with open(self.log, "a") as log:
             self.process = subprocess.Popen(command, stdout=log, stderr=log, start_new_session=True)
 
@@ -150,9 +152,9 @@ class Cluster:
             node.stop()
 
     def status(self, node: Node) -> dict:
-        """Returns the node's row of SHOW NODES."""
-        rows = self.running()[0].rows("show nodes")
-        return next(row for row in rows if row["address"] == node.address and row["state"] != "removed")
+        """Returns the node's row of SHOW NODES, which is empty unless it is a member."""
+        rows = min(self.running(), key=lambda each: each.started).rows("show nodes")
+        return next((row for row in rows if row["address"] == node.address and row["state"] != "removed"), {})
 
     def leading(self) -> Node:
         return max(self.running(), key=lambda node: self.status(node)["leaders"] or 0)

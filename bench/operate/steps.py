@@ -179,7 +179,8 @@ class Steps:
         outcome.notes.append(f"at {percent} % it expected {seconds} s more and took {reported - moment:.0f}")
 
     def _receive_copies(self, outcome: Outcome, node: Node) -> None:
-        self._start(node)
+        self._launch(node)
+        wait_until("the node is a member", lambda: self.cluster.status(node))
         self._follow_copies(outcome, self.cluster.status(node)["node"],
                             lambda seconds: seconds > COPIES_QUIET_SECONDS and self.cluster.is_healthy())
         self._admit()
@@ -197,10 +198,13 @@ class Steps:
     def _withdraw(self, node: Node) -> None:
         self.traffic.route([other for other in self.cluster.running() if other is not node])
 
+    def _launch(self, node: Node) -> None:
+        node.start("--join", ",".join(other.address for other in self.cluster.running()))
+
     def _start(self, node: Node) -> float:
         """Starts the node, and returns the seconds until it is ready."""
         began = time.monotonic()
-        node.start("--join", ",".join(other.address for other in self.cluster.running()))
+        self._launch(node)
         wait_until("the node is ready", node.is_ready)
         return time.monotonic() - began
 
