@@ -110,7 +110,11 @@ class Run:
         began, before = time.monotonic(), self.usage()
         if step(outcome) is False:
             return
-        seconds, after, latency = time.monotonic() - began, self.usage(), self.latency()
+        seconds, after = time.monotonic() - began, self.usage()
+        for node in self.cluster.running():
+            if self.traffic and node not in self.traffic.gateways:
+                self.traffic.admit(node)
+        latency = self.latency()
         if name == "quiet":
             self.quiet_p99_millis = latency.p99_millis
         result = report.Result(self.tables.bytes, seconds, after.read_bytes - before.read_bytes,

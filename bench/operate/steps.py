@@ -49,7 +49,8 @@ class Steps:
         killed = time.monotonic()
         self.traffic.excused_until = killed + RESUME_SECONDS_MAX
         node.stop(signal.SIGKILL)
-        self.traffic.gateways = survivors = self.cluster.running()
+        self.traffic.withdraw(node)
+        survivors = self.cluster.running()
         self.traffic.await_commits(killed)
         resumed = time.monotonic() - killed
         outcome.require(resumed <= RESUME_SECONDS_MAX, f"commits resume after {resumed:.1f} s")
@@ -59,7 +60,7 @@ class Steps:
         time.sleep(max(0.0, killed + 2 * RESUME_SECONDS_MAX - time.monotonic()))
         ready = self._start(node)
         outcome.require(ready <= READY_SECONDS_MAX, f"ready in {ready:.1f} s")
-        self._admit()
+        self.cluster.await_health()
 
     def away(self, outcome: Outcome) -> None:
         node = self._follower()
@@ -70,7 +71,7 @@ class Steps:
         log_bytes = max(other.metric("quorate_raftstore_log_bytes") for other in others)
         began = time.monotonic()
         self._start(node)
-        self._admit()
+        self.cluster.await_health()
         outcome.notes.append(f"after {AWAY_SECONDS / 60:g} min and {log_bytes / 1e6:,.0f} MB of log, "
                              f"caught up in {time.monotonic() - began:.0f} s")
         snapshots = node.metric("quorate_raftstore_snapshots_received_total")
@@ -97,7 +98,7 @@ class Steps:
             removal.result()
         node.await_end()
         node.erase()
-        self._admit()
+        self.cluster.await_health()
 
     def index(self, _: Outcome) -> None:
         self._any().rows("create index concurrently item_amount on item (amount, digest)")
@@ -183,7 +184,6 @@ class Steps:
         wait_until("the node is a member", lambda: self.cluster.status(node))
         self._follow_copies(outcome, self.cluster.status(node)["node"],
                             lambda seconds: seconds > COPIES_QUIET_SECONDS and self.cluster.is_healthy())
-        self._admit()
 
     def _read_bytes(self) -> int:
         return sum(node.usage().read_bytes for node in self.cluster.running())
@@ -196,7 +196,8 @@ class Steps:
         return next(node for node in self.cluster.running() if node is not leading)
 
     def _withdraw(self, node: Node) -> None:
-        self.traffic.route([other for other in self.cluster.running() if other is not node])
+        self.traffic.withdraw(node)
+        self.traffic.await_moves()
 
     def _launch(self, node: Node) -> None:
         node.start("--join", ",".join(other.address for other in self.cluster.running()))
@@ -207,11 +208,6 @@ class Steps:
         self._launch(node)
         wait_until("the node is ready", node.is_ready)
         return time.monotonic() - began
-
-    def _admit(self) -> None:
-        """Waits for a healthy cluster, and then gives all its nodes clients."""
-        self.cluster.await_health()
-        self.traffic.route(self.cluster.running())
 
 
 def _data_bytes(node: Node) -> int:

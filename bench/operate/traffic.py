@@ -5,6 +5,7 @@ import random
 import threading
 import time
 from array import array
+from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -15,6 +16,7 @@ from nodes import Node, wait_until
 from tables import key
 
 CLIENTS = 36
+SLOW_START_SECONDS = 60
 READ = "select amount, digest, note from item where id = %s"
 UPDATE = "update item set amount = amount + 1 where id = %s returning amount"
 
@@ -34,6 +36,7 @@ class Client(threading.Thread):
         super().__init__(daemon=True)
         self.traffic, self.index = traffic, index
         self.numbers = traffic.numbers[index::CLIENTS]
+        self.wanted = traffic.gateways[index % len(traffic.gateways)]
         self.gateway: Node | None = None
         self.connection: psycopg.Connection | None = None
         self.amounts: dict[int, int] = {}
@@ -66,8 +69,7 @@ class Client(threading.Thread):
             due += source.expovariate(traffic.per_second / CLIENTS)
 
     def _connected(self) -> psycopg.Connection:
-        gateways = self.traffic.gateways
-        gateway = gateways[self.index % len(gateways)]
+        gateway = self.wanted
         if self.connection is None or self.connection.closed or gateway is not self.gateway:
             if self.connection:
                 self.connection.close()
@@ -103,10 +105,23 @@ class Traffic:
         for client in self.clients:
             client.start()
 
-    def route(self, gateways: Sequence[Node]) -> None:
-        """Moves the clients to these nodes between two statements, as a pool behind a load balancer does."""
-        self.gateways = gateways
-        wait_until("the clients have moved", lambda: all(client.gateway in gateways for client in self._checked()))
+    def withdraw(self, node: Node) -> None:
+        """Has the clients of a node move to the others before their next statements."""
+        self.gateways = others = [each for each in self.gateways if each is not node]
+        for index, client in enumerate(client for client in self.clients if client.wanted is node):
+            client.wanted = others[index % len(others)]
+
+    def await_moves(self) -> None:
+        wait_until("the clients have moved", lambda: all(client.gateway is client.wanted for client in self._checked()))
+
+    def admit(self, node: Node) -> None:
+        """Gives a node its share of the clients one by one, as a load balancer with a slow start does."""
+        self.gateways = [*self.gateways, node]
+        share = CLIENTS // len(self.gateways)
+        for _ in range(share):
+            busiest, _ = Counter(client.wanted for client in self.clients).most_common(1)[0]
+            next(client for client in self.clients if client.wanted is busiest).wanted = node
+            time.sleep(SLOW_START_SECONDS / share)
 
     def await_commits(self, since: float) -> None:
         """Waits until every client has committed an update that began after this moment."""
