@@ -17,7 +17,7 @@ public final class MaintenancePacer {
     private static final double IDLE_SHARE = 0.35;
 
     /// The least allowance for each processor, so that maintenance ends under any load.
-    private static final double ALLOWANCE_SHARE_MIN = 0.125;
+    private static final double ALLOWANCE_SHARE_MIN = 0.25;
 
     /// Fewer statements come from monitoring, and are no reason to slow anything down.
     private static final double STATEMENTS_PER_SECOND_MIN = 20;

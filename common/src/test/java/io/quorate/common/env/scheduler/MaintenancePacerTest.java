@@ -29,7 +29,7 @@ class MaintenancePacerTest {
 
     @Test
     void maintenanceGoesOnWhenStatementsSaturateTheMachine() {
-        assertEquals(1, processorsOfMaintenance(PROCESSORS, 1_000), 0.05);
+        assertEquals(2, processorsOfMaintenance(PROCESSORS, 1_000), 0.05);
     }
 
     @Test
