@@ -41,6 +41,7 @@ public final class SimNetwork {
     private LinkQuality quality = LinkQuality.GOOD;
     private long bytesPerSecond;
     private boolean resetsConnections;
+    private boolean losesSilently;
     private Predicate<Object> losesMessage = _ -> false;
 
     private record Link(NodeId from, NodeId to) implements Comparable<Link> {
@@ -81,6 +82,11 @@ public final class SimNetwork {
     /// From now on callers always learn that a process is gone, as when its host stays up. Otherwise some get no answer.
     public void resetConnectionsOfDeadProcesses() {
         resetsConnections = true;
+    }
+
+    /// From now on no caller learns that its request was lost. Otherwise some do, at once.
+    public void loseRequestsSilently() {
+        losesSilently = true;
     }
 
     /// Limits each direction of every link from now on; 0, the default, is no limit.
@@ -144,7 +150,7 @@ public final class SimNetwork {
         NodeId from = call.caller().node();
         traced(Kind.SEND, service.name(), from, to);
         if (lost(from, to)) {
-            if (random.chance(LOSS_KNOWN_PROBABILITY)) {
+            if (!losesSilently && random.chance(LOSS_KNOWN_PROBABILITY)) {
                 later(to, from, () -> call.notSent("cannot reach " + to));
             }
             return;

@@ -124,6 +124,7 @@ class LostCallsTest {
                             env.tasks().sleepNanos(Duration.ofMillis(20).toNanos());
                             world.network().heal();
                         });
+        world.network().loseRequestsSilently();
         world.network().cut(gateway.id(), leader);
         env.metrics().setSlowness(new Slowness(SLACK.toNanos(), Set.of()));
         long beganNanos = env.clock().nanos();
