@@ -20,10 +20,10 @@ from traffic import Latency, Traffic
 GIGABYTES = float(os.environ["GIGABYTES"])
 REGIONS = int(os.environ["REGIONS"])
 STEPS = os.environ.get("STEPS", " ".join(["idle", *Steps.NAMES, "check"])).split()
-PER_SECOND = float(os.environ.get("STATEMENTS_PER_SECOND", 400))
-WARM_UP_SECONDS = float(os.environ.get("WARM_UP_SECONDS", 90))
+PER_SECOND = float(os.environ.get("STATEMENTS_PER_SECOND", "400"))
+WARM_UP_SECONDS = float(os.environ.get("WARM_UP_SECONDS", "90"))
 QUIET_SECONDS = 60
-IDLE_SECONDS = float(os.environ.get("IDLE_SECONDS", 60))
+IDLE_SECONDS = float(os.environ.get("IDLE_SECONDS", "60"))
 NEEDS = {"decommission": "join", "incremental": "backup", "restore": "backup", "space": "delete"}
 
 

@@ -12,9 +12,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 import psycopg
-from psycopg.rows import dict_row
-
 from clusters import HOST, Failure, free_ports, request
+from psycopg.rows import dict_row
 
 QUORATE = os.environ.get("QUORATE", "./quorate")
 SLOTS = 4  # three nodes, and one that joins
@@ -170,7 +169,7 @@ class Cluster:
 
 def command(*arguments: str) -> str:
     """Runs a command of Quorate, and returns all that it printed."""
-    done = subprocess.run([QUORATE, *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    done = subprocess.run([QUORATE, *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     if done.returncode != 0:
         raise Failure(f"quorate {' '.join(arguments)} exits with {done.returncode}:\n{done.stdout}")
     return done.stdout

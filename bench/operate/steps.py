@@ -14,7 +14,7 @@ from nodes import Cluster, Node, command, stored_bytes, wait_until
 from tables import ROW_BYTES, Tables
 from traffic import Traffic
 
-AWAY_SECONDS = 60 * float(os.environ.get("AWAY_MINUTES", 20))
+AWAY_SECONDS = 60 * float(os.environ.get("AWAY_MINUTES", "20"))
 RESUME_SECONDS_MAX = 5
 READY_SECONDS_MAX = 30
 RETURN_SECONDS_MAX = 40 * 60  # two history windows, and as much again for compactions
@@ -35,7 +35,7 @@ class Outcome:
 
 
 class Steps:
-    NAMES = "kill away rebuild join decommission index analyze backup incremental restore delete space".split()
+    NAMES = ("kill", "away", "rebuild", "join", "decommission", "index", "analyze", "backup", "incremental", "restore", "delete", "space")
 
     def __init__(self, cluster: Cluster, tables: Tables, traffic: Traffic, amounts: int) -> None:
         self.cluster, self.tables, self.traffic = cluster, tables, traffic
@@ -108,7 +108,7 @@ class Steps:
 
     def backup(self, outcome: Outcome) -> None:
         shutil.rmtree(self.backups, ignore_errors=True)
-        self._back_up(outcome)
+        self._back_up(outcome, "--keep-history", "20m")  # short, since a hold outlasts a run that ends here
 
     def incremental(self, outcome: Outcome) -> None:
         outcome.notes.append(f"{self.tables.change_one_percent(self._any()):,} rows changed beside those of the load")

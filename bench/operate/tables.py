@@ -14,7 +14,6 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
 import psycopg
-
 from clusters import Failure
 from nodes import Node
 
@@ -45,7 +44,7 @@ class Tables:
 
     def __init__(self, gigabytes: float) -> None:
         fifth = -int(-gigabytes * 1e9 // (5 * ROW_BYTES * ROWS_PER_ACCOUNT)) * ROWS_PER_ACCOUNT
-        self.kept = Part("kept", "item", range(0, 2 * fifth))
+        self.kept = Part("kept", "item", range(2 * fifth))
         self.deleted = Part("deleted", "item", range(2 * fifth, 4 * fifth))
         self.dropped = Part("dropped", "draft", range(4 * fifth, 5 * fifth))
         self.parts = (self.kept, self.deleted, self.dropped)

@@ -10,7 +10,6 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 import psycopg
-
 from clusters import Failure
 from nodes import Node, wait_until
 from tables import key

@@ -42,7 +42,8 @@ def _disk_bytes(data: Path) -> int:
 def _resident_bytes(pid: int, heap: range) -> tuple[int, int]:
     """Returns the resident memory inside and outside the heap."""
     sums = {True: 0, False: 0}
-    for start, kilobytes in re.findall(r"^([0-9a-f]+)-.*?^Rss: +(\d+)", Path(f"/proc/{pid}/smaps").read_text(), re.M | re.S):
+    mappings = Path(f"/proc/{pid}/smaps").read_text()
+    for start, kilobytes in re.findall(r"^([0-9a-f]+)-.*?^Rss: +(\d+)", mappings, re.MULTILINE | re.DOTALL):
         sums[int(start, 16) in heap] += 1024 * int(kilobytes)
     return sums[True], sums[False]
 
