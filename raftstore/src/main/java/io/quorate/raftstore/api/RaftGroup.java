@@ -29,6 +29,11 @@ public interface RaftGroup {
     /// here. Where it is false, ask [#readIndex()].
     boolean isReadable();
 
+    /// As [#isReadable], for background work, which does not count as load on the group.
+    default boolean isReadableInBackground() {
+        return isReadable();
+    }
+
     /// The lease of this replica, which may have lapsed; null if it has none.
     default @Nullable LeaderLease lease() {
         return null;

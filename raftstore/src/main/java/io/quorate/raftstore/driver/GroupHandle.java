@@ -118,6 +118,11 @@ public final class GroupHandle implements LocalGroup {
     public boolean isReadable() {
         reads.increment();
         requests.mark(id());
+        return isReadableInBackground();
+    }
+
+    @Override
+    public boolean isReadableInBackground() {
         return holdsLease()
                 && replica.appliedIndex() >= Math.max(status.commitIndex(), applyingIndex);
     }

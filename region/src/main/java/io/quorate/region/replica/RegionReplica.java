@@ -485,7 +485,7 @@ public final class RegionReplica {
         if (open == null
                 || term == null
                 || !latches.areFree()
-                || !open.group.isReadable()
+                || !open.group.isReadableInBackground()
                 || open.group.status().term() != term.number()) {
             return null;
         }

@@ -54,6 +54,9 @@ final class CollectionBudgetTest {
         List<GroupFeed.Reader> changes =
                 cluster.running().stream().map(node -> node.raft().changes().reader()).toList();
         changes.forEach(GroupFeed.Reader::take);
+        List<GroupFeed.Reader> requests =
+                cluster.running().stream().map(node -> node.raft().requests().reader()).toList();
+        requests.forEach(GroupFeed.Reader::take);
 
         run("UPDATE t SET n = 1 WHERE id = 7");
         world.runFor(Duration.ofSeconds(3 * WINDOW_SECONDS));
@@ -71,6 +74,9 @@ final class CollectionBudgetTest {
         assertThat(changes)
                 .as("the changed groups, with the oracle's")
                 .allSatisfy(ofNode -> assertThat(ofNode.take()).hasSizeLessThanOrEqualTo(4));
+        assertThat(requests)
+                .as("the groups that placement sees load on")
+                .allSatisfy(ofNode -> assertThat(ofNode.take()).hasSizeLessThanOrEqualTo(6));
         assertThat(reads).isLessThanOrEqualTo(200);
     }
 
