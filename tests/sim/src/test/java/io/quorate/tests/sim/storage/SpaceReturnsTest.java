@@ -144,11 +144,11 @@ final class SpaceReturnsTest {
                     reader.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
                     reader.execute("SELECT count(*) FROM t");
                 });
-        for (int update = 0; update < 100; update++) {
-            run("UPDATE t SET v = " + NOISE);
-            passOnSmallDisk(Duration.ofMillis(300));
+        updateAndSettle(100);
+        // RocksDB compacts in real time, so the same writes leave more or less room.
+        for (int round = 0; round < 10 && !(isFull() && isBehind()); round++) {
+            updateAndSettle(10);
         }
-        passOnSmallDisk(Duration.ofSeconds(10));
         assertThat(isFull()).isTrue();
         assertThat(isBehind()).isTrue();
 
@@ -169,6 +169,14 @@ final class SpaceReturnsTest {
         world.machine(Cluster.NODES.get(1)).kill();
         pass(5);
         run("UPDATE t SET v = 'written by the other two'");
+    }
+
+    private void updateAndSettle(int updates) throws IOException {
+        for (int update = 0; update < updates; update++) {
+            run("UPDATE t SET v = " + NOISE);
+            passOnSmallDisk(Duration.ofMillis(300));
+        }
+        passOnSmallDisk(Duration.ofSeconds(10));
     }
 
     private StorageEngine engineOf(Env env) {
