@@ -124,7 +124,6 @@ class MassElectionTest {
                             && all(this::hasLease);
                 });
 
-        System.out.printf("groups without a lease: at most %d%n", unserved.getMax());
         assertThat(unserved.getMax()).as("groups without a lease").isLessThan(GROUPS / 3);
         assertThat(stalls()).isZero();
     }
@@ -165,7 +164,6 @@ class MassElectionTest {
             world.runFor(POLL);
         } while (!holds.getAsBoolean() && world.nowNanos() - sinceNanos <= most.toNanos());
         Duration taken = Duration.ofNanos(world.nowNanos() - sinceNanos);
-        System.out.printf("%s: %d ms, %d stalls%n", what, taken.toMillis(), stalls());
         assertThat(taken).as(what).isLessThanOrEqualTo(most);
     }
 

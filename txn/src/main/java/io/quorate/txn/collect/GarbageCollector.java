@@ -130,7 +130,7 @@ public final class GarbageCollector implements GarbageCollection {
         NodeFences.Covered covered = fences.raise(safePoint, answering);
         if (!safePoint.isAfter(collected)) {
             if (collected.isAfter(Timestamp.ZERO)) {
-                // The wait of a dropped table begins when the graveyard first sees it.
+                // The wait of a dropped table begins when collection first sees it.
                 graveyard.deadSince(collected);
             }
             return;
