@@ -33,6 +33,9 @@ import io.quorate.txn.internal.ConstraintAccess;
 import io.quorate.txn.internal.RowCursors;
 import io.quorate.txn.internal.ScanOptions;
 import io.quorate.txn.internal.StatementAccess;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,7 +48,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Runs queued [ConstraintChecks] for [AfterEvents]. A referential action runs when it is reached, on rows that [RemovedKeys]
 /// has read ahead. Lookups of referenced rows and searches for duplicates are batched until a trigger could observe them.
@@ -378,7 +380,7 @@ final class ConstraintChecker {
                                         dependent.positions());
                 continue;
             }
-            ByteSlice newKey = writer.checkUpdate(key, newRow);
+            ByteSlice newKey = writer.checkUpdate(key, oldRow, newRow);
             writer.removeOld(key, oldRow, newKey, newRow);
             writer.writeNew(key, oldRow, newKey, newRow);
             stillReferring |=

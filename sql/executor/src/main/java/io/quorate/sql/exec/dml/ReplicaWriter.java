@@ -6,8 +6,10 @@ import io.quorate.sql.exec.index.StoredRow;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// Writes single rows for a subscription, with constraints and row triggers. As in PostgreSQL, no statement trigger fires, nor one
 /// with a column list. Rows have the columns of the subscribed table.
@@ -57,7 +59,7 @@ public final class ReplicaWriter {
         if (triggers != null) {
             triggers.update(writer, key, oldRow, newRow);
         } else {
-            ByteSlice newKey = writer.checkUpdate(key, newRow);
+            ByteSlice newKey = writer.checkUpdate(key, oldRow, newRow);
             writer.removeOld(key, oldRow, newKey, newRow);
             writer.writeNew(key, oldRow, newKey, newRow);
         }

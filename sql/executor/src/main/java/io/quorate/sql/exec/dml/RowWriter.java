@@ -26,10 +26,12 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.Types;
 import io.quorate.txn.internal.StatementAccess;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Writes rows with their index entries, and judges them first by the table's constraints.
 final class RowWriter implements TableWriter {
@@ -139,18 +141,22 @@ final class RowWriter implements TableWriter {
     }
 
     @Override
-    public ByteSlice checkUpdate(ByteSlice oldKey, @Nullable Object[] newRow) {
-        checkForTable(newRow, BoundCheck.Kind.UPDATE_POLICY);
-        return table.hasHiddenRowId() ? oldKey : newKey(newRow);
+    public ByteSlice checkUpdate(
+            ByteSlice oldKey, @Nullable Object[] oldRow, @Nullable Object[] newRow) {
+        computeStored(newRow);
+        checkRow(newRow, BoundCheck.Kind.UPDATE_POLICY);
+        ByteSlice newKey = table.hasHiddenRowId() ? oldKey : newKey(newRow);
+        computeIndexed(oldKey, oldRow, newKey, newRow);
+        return newKey;
     }
 
     @Override
     public void checkForTable(@Nullable Object[] row) {
-        checkForTable(row, BoundCheck.Kind.INSERT_POLICY);
+        compute(row, false);
+        checkRow(row, BoundCheck.Kind.INSERT_POLICY);
     }
 
-    private void checkForTable(@Nullable Object[] row, BoundCheck.Kind policies) {
-        compute(row, false);
+    private void checkRow(@Nullable Object[] row, BoundCheck.Kind policies) {
         checkPolicies(row, policies);
         checkComputed(row);
         checkPartition(row);
@@ -239,6 +245,26 @@ final class RowWriter implements TableWriter {
         }
     }
 
+    /// Computes the generated columns of a row, without the hidden ones.
+    void computeStored(@Nullable Object[] row) {
+        for (PlanNode.GeneratedColumn column : changed.generated()) {
+            if (!column.hidden()) {
+                row[column.position()] = frame.evaluate(column.value(), row);
+            }
+        }
+    }
+
+    /// Computes the hidden columns of a row's next version, for the indexes that the update changes.
+    void computeIndexed(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow) {
+        for (SecondaryIndexWriter index : indexes) {
+            index.prepareUpdate(oldKey, oldRow, newKey, newRow);
+        }
+    }
+
     @Override
     public @Nullable Object[] decode(ByteSlice key, ByteSlice value) {
         return rows.decode(key, value);
@@ -248,6 +274,20 @@ final class RowWriter implements TableWriter {
     public List<Arbiter> arbiters(
             PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row) {
         return arbiters(conflict.arbiters(), key, row);
+    }
+
+    @Override
+    public List<Arbiter> arbitersOfUpdated(
+            PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row) {
+        @Nullable Object[] computed = own(row);
+        if (readsIndexes()) {
+            for (IndexDescriptor index : conflict.arbiters()) {
+                for (PlanNode.GeneratedColumn column : changed.expressionsOf(index)) {
+                    computed[column.position()] = frame.evaluate(column.value(), computed);
+                }
+            }
+        }
+        return arbiters(conflict, key, computed);
     }
 
     List<Arbiter> arbiters(List<IndexDescriptor> deciding, ByteSlice key, @Nullable Object[] row) {

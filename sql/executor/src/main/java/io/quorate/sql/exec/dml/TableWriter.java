@@ -7,10 +7,12 @@ import io.quorate.sql.exec.index.StoredRow;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Checks and writes the rows of a change. They have the columns of the table that the statement names, wherever they
 /// are stored.
@@ -49,8 +51,9 @@ sealed interface TableWriter permits RowWriter, TreeWriter {
     /// Refuses a row that a view would not show (44000).
     void checkViews(@Nullable Object[] row);
 
-    /// As [#checkForTable], for the next version of a row. Returns the key that it will have.
-    ByteSlice checkUpdate(ByteSlice oldKey, @Nullable Object[] newRow);
+    /// As [#checkForTable], for the next version of a row. Returns the key that it will have. The
+    /// expressions of an index are computed only if the update has to maintain that index.
+    ByteSlice checkUpdate(ByteSlice oldKey, @Nullable Object[] oldRow, @Nullable Object[] newRow);
 
     /// The key that a new row will have.
     ByteSlice newKey(@Nullable Object[] row);
@@ -119,4 +122,8 @@ sealed interface TableWriter permits RowWriter, TreeWriter {
 
     /// @param row a checked row
     List<Arbiter> arbiters(PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row);
+
+    /// As [#arbiters], for a row from [#checkUpdate], which may lack its hidden columns.
+    List<Arbiter> arbitersOfUpdated(
+            PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row);
 }

@@ -20,13 +20,15 @@ import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Hands each row of a change to the partition or inheritor that has it or takes it.
 final class TreeWriter implements TableWriter {
@@ -75,7 +77,8 @@ final class TreeWriter implements TableWriter {
     }
 
     @Override
-    public ByteSlice checkUpdate(ByteSlice oldKey, @Nullable Object[] newRow) {
+    public ByteSlice checkUpdate(
+            ByteSlice oldKey, @Nullable Object[] oldRow, @Nullable Object[] newRow) {
         Member from = tree.memberOf(oldKey);
         Member to = tree.isPartitioned() ? route(newRow) : from;
         @Nullable Object[] stored = checkIn(to, newRow, BoundCheck.Kind.UPDATE_POLICY);
@@ -88,7 +91,7 @@ final class TreeWriter implements TableWriter {
     private @Nullable Object[] checkIn(
             Member member, @Nullable Object[] row, BoundCheck.Kind policies) {
         @Nullable Object[] stored = stored(member, row);
-        writerOf(member).compute(stored, false);
+        writerOf(member).computeStored(stored);
         copyBack(member, stored, row);
         root.checkPolicies(row, policies);
         writerOf(member).checkComputed(stored);
@@ -100,7 +103,7 @@ final class TreeWriter implements TableWriter {
     void computeGenerated(ByteSlice oldKey, @Nullable Object[] row) {
         Member member = tree.memberOf(oldKey);
         @Nullable Object[] stored = stored(member, row);
-        writerOf(member).compute(stored, false);
+        writerOf(member).computeStored(stored);
         copyBack(member, stored, row);
     }
 
@@ -183,7 +186,10 @@ final class TreeWriter implements TableWriter {
             @Nullable Object[] newRow) {
         Member from = tree.memberOf(oldKey);
         if (from.number() == tree.memberOf(newKey).number()) {
-            writerOf(from).removeOld(oldKey, stored(from, oldRow), newKey, indexed(from, newRow));
+            @Nullable Object[] old = stored(from, oldRow);
+            @Nullable Object[] stored = stored(from, newRow);
+            writerOf(from).computeIndexed(oldKey, old, newKey, stored);
+            writerOf(from).removeOld(oldKey, old, newKey, stored);
         } else {
             writerOf(from).remove(oldKey, stored(from, oldRow));
             frame.context().statement().noteLeaving(oldKey);
@@ -199,8 +205,10 @@ final class TreeWriter implements TableWriter {
         Member from = tree.memberOf(oldKey);
         Member to = tree.memberOf(newKey);
         if (from.number() == to.number()) {
-            @Nullable Object[] stored = indexed(to, newRow);
-            writerOf(to).writeNew(oldKey, stored(to, oldRow), newKey, stored);
+            @Nullable Object[] old = stored(to, oldRow);
+            @Nullable Object[] stored = stored(to, newRow);
+            writerOf(to).computeIndexed(oldKey, old, newKey, stored);
+            writerOf(to).writeNew(oldKey, old, newKey, stored);
             copyBack(to, stored, newRow);
         } else {
             insert(newKey, newRow);
@@ -239,6 +247,12 @@ final class TreeWriter implements TableWriter {
                                                 || (index.unique() && !index.columnIds().isEmpty()))
                                 .toList();
         return writerOf(member).arbiters(indexes, key, indexed(member, row));
+    }
+
+    @Override
+    public List<Arbiter> arbitersOfUpdated(
+            PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row) {
+        return arbiters(conflict, key, row);
     }
 
     /// The row with the member's columns.

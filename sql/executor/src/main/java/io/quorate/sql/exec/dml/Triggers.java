@@ -15,13 +15,15 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.PlanNode;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Changes rows one at a time where there are triggers, so that each BEFORE trigger sees the earlier rows. AFTER triggers are
 /// queued for [AfterEvents].
@@ -192,7 +194,7 @@ public final class Triggers {
         if (writer instanceof TreeWriter tree && tree.moves(key, row)) {
             return move(tree, key, oldRow, row);
         }
-        ByteSlice newKey = writer.checkUpdate(key, row);
+        ByteSlice newKey = writer.checkUpdate(key, oldRow, row);
         writer.checkViews(row);
         checks.beginRow();
         writer.removeOld(key, oldRow, newKey, row);
@@ -217,7 +219,7 @@ public final class Triggers {
             capture(Event.UPDATE, oldRow, null);
             return null;
         }
-        ByteSlice newKey = writer.checkUpdate(key, row);
+        ByteSlice newKey = writer.checkUpdate(key, oldRow, row);
         writer.checkViews(row);
         writer.writeNew(key, oldRow, newKey, row);
         at(key).queueAfter(Event.DELETE, oldRow, null);

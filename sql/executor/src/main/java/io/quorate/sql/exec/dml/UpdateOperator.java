@@ -12,12 +12,14 @@ import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Updates the rows of its input: the table's columns, the key, then what FROM adds.
 public final class UpdateOperator extends ChangeOperator {
@@ -138,7 +140,7 @@ public final class UpdateOperator extends ChangeOperator {
             Cancellation.step();
             ByteSlice key = key(source[width]);
             @Nullable Object[] newRow = assigned(node, source, width, frame());
-            ByteSlice newKey = checker == null ? key : check(checker, key, newRow);
+            ByteSlice newKey = checker == null ? key : check(checker, key, source, newRow);
             changes.add(RowArrays.joined(source, RowArrays.joined(newRow, new Object[] {newKey})));
         }
         sources.close();
@@ -195,7 +197,7 @@ public final class UpdateOperator extends ChangeOperator {
         }
         @Nullable Object[] written = newRow;
         if (triggers == null) {
-            ByteSlice newKey = check(writer, key, newRow);
+            ByteSlice newKey = check(writer, key, oldRow, newRow);
             writer.removeOld(key, oldRow, newKey, newRow);
             writer.writeNew(key, oldRow, newKey, newRow);
         } else {
@@ -244,8 +246,14 @@ public final class UpdateOperator extends ChangeOperator {
     }
 
     /// Returns the key that the row will have.
-    private ByteSlice check(TableWriter writer, ByteSlice key, @Nullable Object[] newRow) {
-        ByteSlice newKey = writer.checkUpdate(key, newRow);
+    ///
+    /// @param oldRow begins with the table's columns
+    private ByteSlice check(
+            TableWriter writer,
+            ByteSlice key,
+            @Nullable Object[] oldRow,
+            @Nullable Object[] newRow) {
+        ByteSlice newKey = writer.checkUpdate(key, oldRow, newRow);
         writer.checkViews(newRow);
         return newKey;
     }

@@ -29,6 +29,9 @@ import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.StatementAccess;
 import io.quorate.txn.internal.UpsertLocks;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -41,7 +44,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /// INSERT … ON CONFLICT. Whether a row is there is decided under locks: the keys that a new row would
 /// have in the arbiter indexes are locked before they are believed, absent ones too, so that of two
@@ -452,11 +454,11 @@ public final class UpsertOperator extends ChangeOperator {
             }
             return;
         }
-        ByteSlice newKey = writer.checkUpdate(oldKey, newRow);
+        ByteSlice newKey = writer.checkUpdate(oldKey, oldRow, newRow);
         writer.checkViews(newRow);
         writer.removeOld(oldKey, oldRow, newKey, newRow);
         writer.writeNew(oldKey, oldRow, newKey, newRow);
-        wrote(newKey, writer.arbiters(conflict, newKey, newRow));
+        wrote(newKey, writer.arbitersOfUpdated(conflict, newKey, newRow));
         changed(returned(newRow, oldKey, oldRow));
     }
 

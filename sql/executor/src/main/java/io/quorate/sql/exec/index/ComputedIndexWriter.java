@@ -10,11 +10,13 @@ import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.encoding.ValueEncoding;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Maintains an index with an expression or a predicate, together with its [records][IndexRecords].
 ///
@@ -29,6 +31,7 @@ final class ComputedIndexWriter implements SecondaryIndexWriter {
     private final @Nullable IndexDescriptor records;
     private final EntryWriter entries;
     private final StoredEntries stored;
+    private final Frame frame;
 
     /// The updates between their halves that have changed entries, by old row key. The transaction
     /// holds the same keys, and limits their size.
@@ -49,6 +52,7 @@ final class ComputedIndexWriter implements SecondaryIndexWriter {
         this.table = table;
         this.index = index;
         this.entries = entries;
+        this.frame = frame;
         rows = table.rows();
         records = IndexRecords.of(rows.table(), index);
         stored = new StoredEntries(table, index, records, entries, frame);
@@ -71,6 +75,22 @@ final class ComputedIndexWriter implements SecondaryIndexWriter {
     public void delete(ByteSlice key, @Nullable Object[] row) {
         index.requireCurrent();
         remove(stored.find(key, row), key);
+    }
+
+    @Override
+    public void prepareUpdate(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow) {
+        if (!oldKey.equals(newKey) || !keepsInputs(oldRow, newRow)) {
+            for (PlanNode.GeneratedColumn column : table.generated()) {
+                if (column.hidden()
+                        && index.isAbout(rows.table().columns().get(column.position()).id())) {
+                    newRow[column.position()] = frame.evaluate(column.value(), newRow);
+                }
+            }
+        }
     }
 
     @Override

@@ -5,11 +5,13 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.IndexRecords;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
-/// Maintains one secondary index for one statement. New rows come with their hidden columns, and
-/// old rows without them.
+import java.util.List;
+
+/// Maintains one secondary index for one statement. Inserted rows come with their hidden
+/// columns, and old rows without them. An updated row gets them from [#prepareUpdate].
 public sealed interface SecondaryIndexWriter permits PlainIndexWriter, ComputedIndexWriter {
     static SecondaryIndexWriter of(
             PlanNode.ChangedTable table, IndexDescriptor index, EntryWriter entries, Frame frame) {
@@ -25,6 +27,14 @@ public sealed interface SecondaryIndexWriter permits PlainIndexWriter, ComputedI
     void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent);
 
     void delete(ByteSlice key, @Nullable Object[] row);
+
+    /// Computes the index's hidden columns in a row's next version, unless the update leaves the
+    /// index alone.
+    default void prepareUpdate(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow) {}
 
     /// Runs the first half of an update, which frees the keys that other rows may take.
     void removeOld(
