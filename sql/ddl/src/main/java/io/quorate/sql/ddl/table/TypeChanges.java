@@ -30,11 +30,11 @@ import io.quorate.sql.parse.ast.AlterAction.AlterType;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /// ALTER TABLE … ALTER COLUMN … TYPE, all of one statement at once: their expressions see the row as it
@@ -120,12 +120,11 @@ final class TypeChanges {
         if (isAlone) {
             checkReferences(after, changes.known());
         }
-        if (using.isEmpty()
-                && keepsRows(before, after)
-                && IndexCollations.keepsOrder(before, after, session)) {
+        KeptRows kept = new KeptRows(before, after, session);
+        if (kept.areValid(using)) {
             changes.put(after);
             for (IndexDescriptor index : after.secondary()) {
-                if (computesWithWidened(index, before, after)) {
+                if (kept.needsRebuild(index)) {
                     IndexRebuilds.recompute(after.oid(), index, session);
                 }
             }
@@ -292,66 +291,6 @@ final class TypeChanges {
                 ForeignKeys.checkTypes(reference.key(), reference.table(), after);
             }
         }
-    }
-
-    /// Whether the stored rows and index entries mean the same by the new types.
-    private static boolean keepsRows(TableDescriptor before, TableDescriptor after) {
-        for (ColumnDescriptor column : after.columns()) {
-            ColumnDescriptor old = before.columns().get(before.positionOf(column.id()));
-            boolean isIndexed =
-                    after.indexes().stream()
-                            .anyMatch(index -> index.columnIds().contains(column.id()));
-            if (column.isHidden() && !Objects.equals(old.defaultSql(), column.defaultSql())) {
-                return false;
-            }
-            boolean same =
-                    old.type().equals(column.type())
-                            || isWiderText(old.type(), column.type())
-                            || (!isIndexed && isWiderInteger(old.type(), column.type()));
-            if (!same || (column.domain() != 0 && column.domain() != old.domain())) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /// Whether an index's expressions or predicate read an integer column that has become wider.
-    /// They then bind to other functions, such as `to_hex(bigint)`.
-    private static boolean computesWithWidened(
-            IndexDescriptor index, TableDescriptor before, TableDescriptor after) {
-        for (ColumnDescriptor hidden : after.columns()) {
-            String sql = hidden.defaultSql();
-            if (sql == null || !hidden.isHidden() || !index.isAbout(hidden.id())) {
-                continue;
-            }
-            for (ColumnDescriptor column : after.visibleColumns()) {
-                if (isWiderInteger(
-                                before.columns().get(before.positionOf(column.id())).type(),
-                                column.type())
-                        && (StoredExpressions.namesColumn(sql, column.name())
-                                || StoredExpressions.readsOwnRow(sql))) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private static boolean isWiderInteger(SqlType from, SqlType to) {
-        return switch (from.kind()) {
-            case INT2 -> to.kind() == TypeKind.INT4 || to.kind() == TypeKind.INT8;
-            case INT4 -> to.kind() == TypeKind.INT8;
-            default -> false;
-        };
-    }
-
-    private static boolean isWiderText(SqlType from, SqlType to) {
-        boolean isString = from.kind() == TypeKind.VARCHAR || from.kind() == TypeKind.TEXT;
-        return isString
-                && (to.kind() == TypeKind.TEXT
-                        || (to.kind() == TypeKind.VARCHAR
-                                && (to.typmod() == -1
-                                        || (from.typmod() != -1 && from.typmod() <= to.typmod()))));
     }
 
     /// New values must still refer to something, and be there for those that refer to them.
