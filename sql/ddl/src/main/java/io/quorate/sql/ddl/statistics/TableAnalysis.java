@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -15,6 +16,10 @@ import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.ColumnStatistics.Common;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.TermStatistics;
+import io.quorate.sql.exec.coprocessor.PureContext;
+import io.quorate.sql.exec.expression.ExpressionCompiler;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.internal.job.Job;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.plan.Fragment;
@@ -29,6 +34,11 @@ import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.value.Datums;
 import io.quorate.txn.internal.InternalTransaction;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -36,7 +46,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Finds out what the planner wants to know of a table.
 ///
@@ -44,6 +53,8 @@ import org.jspecify.annotations.Nullable;
 /// cent, how many different ones there are. Which of them are common, and how the others are spread, is read off a
 /// sample of the rows.
 final class TableAnalysis {
+
+    private static final Logger log = LoggerFactory.getLogger(TableAnalysis.class);
 
     private static final int COMMON_MAX = 20;
 
@@ -143,8 +154,43 @@ final class TableAnalysis {
             Cancellation.check();
             found.add(column(i));
         }
+        for (IndexDescriptor index : table.secondary()) {
+            Expr predicate =
+                    index.isPartial()
+                            ? valueAt(table.positionOf(index.predicateId()), hidden)
+                            : null;
+            try {
+                if (predicate != null) {
+                    found.add(predicate(index.predicateId(), predicate));
+                }
+            } catch (QuorateException e) {
+                // The predicate may need a session, for example for its time zone.
+                Cancellation.check();
+                log.info(
+                        "an index gets no row estimate index={} why={}", index.name(), e.message());
+            }
+        }
         return new TableStatistics(
                 sampled.tableRows(), env.clock().wallMillis(), found, terms(hidden));
+    }
+
+    /// Returns the statistics of a partial index's predicate, whose one common value is TRUE.
+    private ColumnStatistics predicate(int columnId, Expr predicate) {
+        Evaluator evaluator = ExpressionCompiler.evaluatorOf(predicate);
+        Frame frame = Frame.ofExpressions(PureContext.INSTANCE);
+        BitSet inputs = Exprs.slots(predicate);
+        int matches = 0;
+        int evaluated = 0;
+        for (@Nullable Object[] sampledRow : sample) {
+            Cancellation.step();
+            @Nullable Object[] row = decoded(sampledRow, inputs);
+            if (row != null) {
+                evaluated++;
+                matches += Boolean.TRUE.equals(evaluator.evaluate(frame, row)) ? 1 : 0;
+            }
+        }
+        double share = matches == 0 ? 0 : (double) matches / evaluated;
+        return new ColumnStatistics(columnId, 0, 2, 1, List.of(new Common(true, share)), List.of());
     }
 
     private List<TermStatistics> terms(Supplier<List<Assignment>> hidden) {

@@ -16,7 +16,6 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RelationColumn;
-import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.system.view.CatalogListing;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
@@ -24,6 +23,9 @@ import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -31,7 +33,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// pg_class, pg_attribute, pg_attrdef and pg_description: relations of all kinds, their columns and
 /// what was said about them.
@@ -125,6 +126,7 @@ public final class ClassFamily {
         Partitioning.Bound bound = listed.inheritance().bound();
         boolean hasChildren = listed.hasChildren(schema);
         long storage = table.primary().storage();
+        RelationEstimate size = RelationEstimate.ofTable(table, schema);
         relation(
                         schema,
                         rows,
@@ -134,7 +136,8 @@ public final class ClassFamily {
                         table.query() != null ? "m" : parts != null ? "p" : "r")
                 .set("reltype", listed.part() == null ? table.oid() : 0)
                 .set("relam", parts == null ? Oids.HEAP : 0)
-                .set("reltuples", rows(table))
+                .set("reltuples", (Object) size.rows())
+                .set("relpages", size.pages())
                 .set("relfilenode", storage == 0 ? table.oid() : storage)
                 .set("relhasrules", table.query() != null)
                 .set("relispopulated", table.query() == null || table.query().populated())
@@ -154,6 +157,7 @@ public final class ClassFamily {
                         "relreplident",
                         String.valueOf(schema.replication().identityOf(table.oid()).kind()));
         for (IndexDescriptor index : visibleIndexes(table)) {
+            RelationEstimate indexSize = RelationEstimate.ofIndex(index, table);
             relation(
                             schema,
                             rows,
@@ -163,6 +167,8 @@ public final class ClassFamily {
                             parts == null ? "i" : "I")
                     .set("relowner", RoleFamily.owner(schema, table.oid()))
                     .set("relam", AccessMethods.oidOf(index))
+                    .set("reltuples", (Object) indexSize.rows())
+                    .set("relpages", indexSize.pages())
                     .set("reloptions", AccessMethods.options(index))
                     .set("relnatts", table.columnsOf(index).size())
                     .set("relhassubclass", hasChildren && parts != null)
@@ -198,12 +204,6 @@ public final class ClassFamily {
     public static List<IndexDescriptor> visibleIndexes(TableDescriptor table) {
         List<IndexDescriptor> stored = table.hasHiddenRowId() ? table.secondary() : table.indexes();
         return stored.stream().map(IndexDescriptor::asDeclared).toList();
-    }
-
-    /// PostgreSQL, too, says -1 before it has counted.
-    private static float rows(TableDescriptor table) {
-        TableStatistics known = table.statistics();
-        return known == null ? -1 : (float) known.rows();
     }
 
     private static @Nullable SqlArray options(ViewDescriptor view) {
