@@ -110,7 +110,7 @@ class Run:
         began, before = time.monotonic(), self.usage()
         if step(outcome) is False:
             return
-        seconds, after = time.monotonic() - began, self.usage()
+        seconds, after = time.monotonic() - began - outcome.waited_seconds, self.usage()
         for node in self.cluster.running():
             if self.traffic and node not in self.traffic.gateways:
                 self.traffic.admit(node)

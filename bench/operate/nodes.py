@@ -61,7 +61,8 @@ class Node:
                    "--http-port", str(self.http_port), *options]
         self.started = time.monotonic()
         with open(self.log, "a") as log:
-            self.process = subprocess.Popen(command, stdout=log, stderr=log, start_new_session=True)
+            # Linux schedules each session as a group, so in separate sessions one node's compactions would not yield to the others.
+            self.process = subprocess.Popen(command, stdout=log, stderr=log, process_group=0)
 
     def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
         if self.process:

@@ -27,6 +27,7 @@ class Outcome:
     notes: list[str] = field(default_factory=list)
     missed: list[str] = field(default_factory=list)
     peak_bytes: int = 0  # of a node outside the cluster
+    waited_seconds: float = 0  # after the step's end, only to be sure of it
 
     def require(self, holds: bool, note: str) -> None:
         self.notes.append(note)
@@ -184,6 +185,7 @@ class Steps:
         wait_until("the node is a member", lambda: self.cluster.status(node))
         self._follow_copies(outcome, self.cluster.status(node)["node"],
                             lambda seconds: seconds > COPIES_QUIET_SECONDS and self.cluster.is_healthy())
+        outcome.waited_seconds = COPIES_QUIET_SECONDS
 
     def _read_bytes(self) -> int:
         return sum(node.usage().read_bytes for node in self.cluster.running())
