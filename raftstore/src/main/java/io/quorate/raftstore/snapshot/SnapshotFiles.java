@@ -11,12 +11,14 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /// The snapshots that lie in a node's directory, on their way in: `.part` while chunks come, `.whole`
 /// from then until they are installed.
@@ -32,6 +34,7 @@ public final class SnapshotFiles {
     private static final String DIRECTORY = "snapshots";
     private static final String PART = ".part";
     private static final String WHOLE = ".whole";
+    private static final long DELETION_STEP_BYTES = 8 << 20;
 
     private final Disk disk;
     private final Set<Key> available = ConcurrentHashMap.newKeySet();
@@ -93,12 +96,27 @@ public final class SnapshotFiles {
         lock.lock();
         try {
             if (!isAvailable(key)) {
-                disk.delete(path(key, WHOLE));
+                deleteInSteps(path(key, WHOLE));
             }
         } catch (IOException e) {
             throw failed(path(key, WHOLE), e);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /// Shortens a file step by step, and then deletes it. A file system that discards freed blocks
+    /// would otherwise stall the log's syncs until it has discarded a whole region.
+    private void deleteInSteps(String path) throws IOException {
+        if (disk.exists(path)) {
+            try (DiskFile file = disk.open(path)) {
+                for (long size = file.size(); size > DELETION_STEP_BYTES; ) {
+                    size -= DELETION_STEP_BYTES;
+                    file.truncate(size);
+                    file.sync();
+                }
+            }
+            disk.delete(path);
         }
     }
 

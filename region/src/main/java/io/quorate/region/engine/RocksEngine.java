@@ -14,14 +14,7 @@ import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.disk.DiskReads;
 import io.quorate.region.layout.TieredLock;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
+
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -48,6 +41,15 @@ import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /// The engine on RocksDB: its [column families][ColumnFamily], no write-ahead log, atomic flushes.
 ///
@@ -76,6 +78,7 @@ public final class RocksEngine implements StorageEngine {
     private final EngineErrors errors;
     private final WriteBacklog backlog;
     private final RateLimiter backgroundWrites;
+    private final FileDeletions deletions;
     private final List<LevelShape> shapes;
     private final Statistics statistics;
     private final ScanStreams streams = new ScanStreams();
@@ -124,9 +127,11 @@ public final class RocksEngine implements StorageEngine {
             WriteBacklog backlog,
             RocksTuning tuning,
             RateLimiter backgroundWrites,
+            FileDeletions deletions,
             Options forFiles)
             throws RocksDBException {
         this.backgroundWrites = backgroundWrites;
+        this.deletions = deletions;
         this.errors = errors;
         this.statistics = statistics;
         this.backlog = backlog;
@@ -231,6 +236,8 @@ public final class RocksEngine implements StorageEngine {
             DBOptions options = own(owned, tuning.newDatabaseOptions());
             RateLimiter limiter = own(owned, tuning.newRateLimiter());
             options.setRateLimiter(limiter);
+            FileDeletions deletions = own(owned, new FileDeletions(tuning));
+            options.setSstFileManager(deletions.manager());
             Statistics statistics = own(owned, ReadStatistics.create());
             options.setStatistics(statistics);
             // A search costs 6.5 µs with it and 8.7 with an LRUCache, which locks for each block.
@@ -270,6 +277,7 @@ public final class RocksEngine implements StorageEngine {
                     backlog,
                     tuning,
                     limiter,
+                    deletions,
                     forFiles);
         } catch (RocksDBException e) {
             closeAll(owned);
@@ -432,6 +440,7 @@ public final class RocksEngine implements StorageEngine {
         enter();
         try {
             hold.adjust(families.all(), roomBytes);
+            deletions.adjust(roomBytes != Long.MAX_VALUE);
         } catch (RocksDBException e) {
             throw failed("measure", e);
         } finally {
