@@ -13,6 +13,8 @@ import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.List;
@@ -31,6 +33,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /// 2. The snapshot is announced again, and the replica begins to install it.
 /// 3. The task deletes the file.
 public final class SnapshotFiles {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotFiles.class);
+
     private static final String DIRECTORY = "snapshots";
     private static final String PART = ".part";
     private static final String WHOLE = ".whole";
@@ -115,6 +119,9 @@ public final class SnapshotFiles {
                     file.truncate(size);
                     file.sync();
                 }
+            } catch (IOException e) {
+                // Shortening can need space, as on a full copy-on-write file system.
+                log.warn("snapshot is deleted at once path={} why={}", path, String.valueOf(e));
             }
             disk.delete(path);
         }

@@ -15,10 +15,12 @@ import io.quorate.raftstore.wire.SnapshotRequest.Chunk;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import io.quorate.sim.SimDisk;
 import io.quorate.sim.SimRandom;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 class SnapshotFilesTest {
     private static final Key KEY = new Key(new GroupId(7), 40, 3);
@@ -58,6 +60,17 @@ class SnapshotFilesTest {
             }
         }
         assertThat(readWhole()).containsExactly("one", "two");
+    }
+
+    @Test
+    void aLargeSnapshotIsDeletedAlsoIfItCannotBeShortened() throws IOException {
+        complete("x".repeat(9 << 20));
+        disk.failSyncs(1);
+
+        files.withdraw(KEY);
+        files.deleteWithdrawn(KEY);
+
+        assertThat(disk.files()).isEmpty();
     }
 
     @Test
