@@ -11,16 +11,14 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The snapshots that lie in a node's directory, on their way in: `.part` while chunks come, `.whole`
 /// from then until they are installed.

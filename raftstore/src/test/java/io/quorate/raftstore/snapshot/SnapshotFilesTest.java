@@ -15,12 +15,10 @@ import io.quorate.raftstore.wire.SnapshotRequest.Chunk;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import io.quorate.sim.SimDisk;
 import io.quorate.sim.SimRandom;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class SnapshotFilesTest {
     private static final Key KEY = new Key(new GroupId(7), 40, 3);

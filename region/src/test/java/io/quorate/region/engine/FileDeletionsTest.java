@@ -3,7 +3,8 @@ package io.quorate.region.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testing.DefaultTier;
-
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.CompressionType;
@@ -13,9 +14,6 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 import org.rocksdb.WriteOptions;
-
-import java.nio.file.Path;
-import java.util.List;
 
 @DefaultTier
 class FileDeletionsTest {

@@ -34,11 +34,6 @@ import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.value.Datums;
 import io.quorate.txn.internal.InternalTransaction;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -46,6 +41,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Finds out what the planner wants to know of a table.
 ///

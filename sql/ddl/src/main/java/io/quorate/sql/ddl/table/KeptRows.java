@@ -14,12 +14,10 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.Typmods;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.zone.Zone;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Decides whether a change of column types can keep a table's stored rows, instead of rewriting
 /// them.

@@ -30,7 +30,6 @@ import io.quorate.sql.parse.ast.AlterAction.AlterType;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

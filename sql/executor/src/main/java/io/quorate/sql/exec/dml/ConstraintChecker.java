@@ -33,9 +33,6 @@ import io.quorate.txn.internal.ConstraintAccess;
 import io.quorate.txn.internal.RowCursors;
 import io.quorate.txn.internal.ScanOptions;
 import io.quorate.txn.internal.StatementAccess;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,6 +45,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Runs queued [ConstraintChecks] for [AfterEvents]. A referential action runs when it is reached, on rows that [RemovedKeys]
 /// has read ahead. Lookups of referenced rows and searches for duplicates are batched until a trigger could observe them.

@@ -18,9 +18,6 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
 import io.quorate.txn.internal.StatementAccess;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -31,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Does for each row of its input what MERGE says: the input's rows are those of the data source, then
 /// the columns and the key of the table's row that matches, which are NULL where none does.

@@ -6,10 +6,8 @@ import io.quorate.sql.exec.index.StoredRow;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Writes single rows for a subscription, with constraints and row triggers. As in PostgreSQL, no statement trigger fires, nor one
 /// with a column list. Rows have the columns of the subscribed table.

@@ -26,12 +26,10 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.Types;
 import io.quorate.txn.internal.StatementAccess;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Writes rows with their index entries, and judges them first by the table's constraints.
 final class RowWriter implements TableWriter {

@@ -15,15 +15,13 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.PlanNode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Changes rows one at a time where there are triggers, so that each BEFORE trigger sees the earlier rows. AFTER triggers are
 /// queued for [AfterEvents].

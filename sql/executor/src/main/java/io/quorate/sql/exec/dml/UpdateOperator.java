@@ -12,14 +12,12 @@ import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Updates the rows of its input: the table's columns, the key, then what FROM adds.
 public final class UpdateOperator extends ChangeOperator {

@@ -29,9 +29,6 @@ import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.StatementAccess;
 import io.quorate.txn.internal.UpsertLocks;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -44,6 +41,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// INSERT … ON CONFLICT. Whether a row is there is decided under locks: the keys that a new row would
 /// have in the arbiter indexes are locked before they are believed, absent ones too, so that of two

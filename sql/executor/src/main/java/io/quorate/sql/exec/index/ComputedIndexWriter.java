@@ -10,13 +10,11 @@ import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.encoding.ValueEncoding;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Maintains an index with an expression or a predicate, together with its [records][IndexRecords].
 ///

@@ -5,10 +5,8 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.IndexRecords;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Maintains one secondary index for one statement. Inserted rows come with their hidden
 /// columns, and old rows without them. An updated row gets them from [#prepareUpdate].

@@ -23,9 +23,6 @@ import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -33,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// pg_class, pg_attribute, pg_attrdef and pg_description: relations of all kinds, their columns and
 /// what was said about them.

@@ -7,7 +7,6 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
-
 import java.util.List;
 
 /// The `reltuples` and `relpages` of a table or index, as of its last ANALYZE. Pages have the unit
