@@ -117,8 +117,9 @@ class Run:
         latency = self.latency()
         if name == "quiet":
             self.quiet_p99_millis = latency.p99_millis
-        result = report.Result(self.tables.bytes, seconds, after.read_bytes - before.read_bytes,
-                               after.written_bytes - before.written_bytes, max(self.peak_bytes(), outcome.peak_bytes),
+        result = report.Result(self.tables.bytes, seconds, after.read_bytes - before.read_bytes + outcome.usage.read_bytes,
+                               after.written_bytes - before.written_bytes + outcome.usage.written_bytes,
+                               max(self.peak_bytes(), outcome.peak_bytes),
                                latency.p99_millis, self.quiet_p99_millis, latency.max_millis, errors + latency.errors,
                                outcome.notes, outcome.missed)
         report.save(self.cluster.folder, name, result)

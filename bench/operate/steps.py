@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from clusters import Failure
-from nodes import Cluster, Node, command, stored_bytes, wait_until
+from nodes import Cluster, Node, Usage, command, stored_bytes, wait_until
 from tables import ROW_BYTES, Tables
 from traffic import Traffic
 
@@ -20,6 +20,7 @@ READY_SECONDS_MAX = 30
 RETURN_SECONDS_MAX = 40 * 60  # two history windows, and as much again for compactions
 RETURNED_SHARE_MIN = 0.75
 COPIES_QUIET_SECONDS = 15  # without progress, after which the copies count as ended
+NO_USAGE = Usage(0, 0, 0)
 
 
 @dataclass
@@ -27,6 +28,7 @@ class Outcome:
     notes: list[str] = field(default_factory=list)
     missed: list[str] = field(default_factory=list)
     peak_bytes: int = 0  # of a node outside the cluster
+    usage: Usage = NO_USAGE  # of that node
     waited_seconds: float = 0  # after the step's end, only to be sure of it
 
     def require(self, holds: bool, note: str) -> None:
@@ -120,14 +122,16 @@ class Steps:
 
     def restore(self, outcome: Outcome) -> None:
         """Restores into a new cluster of one node, which needs a third of the disk."""
-        target = Cluster(self.cluster.folder / "restored")
+        folder = self.cluster.folder / "restored"
+        shutil.rmtree(folder, ignore_errors=True)  # of a run that was killed
+        target = Cluster(folder)
         try:
             target.start(1)
             node, = target.running()
             began = time.monotonic()
             command("restore", str(self.backups), "--url", node.url)
             outcome.notes.append(f"the restore alone took {time.monotonic() - began:.0f} s")
-            outcome.peak_bytes = node.peak_resident_bytes()
+            outcome.peak_bytes, outcome.usage = node.peak_resident_bytes(), node.usage()
             amounts = self.tables.check(node)
             if amounts not in self.backed_up_amounts:
                 raise Failure(f"the restored amounts sum to {amounts}, which is not in {self.backed_up_amounts}")
