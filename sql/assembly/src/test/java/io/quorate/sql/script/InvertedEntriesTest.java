@@ -62,14 +62,15 @@ final class InvertedEntriesTest {
     }
 
     @Test
-    void anUpdateComputesAnExpressionOnceIfItsInputsStay() {
+    void anUpdateComputesAnExpressionOnlyIfItsInputsChange() {
         answer(
                 """
                 CREATE FUNCTION noted(a int[]) RETURNS int[] IMMUTABLE LANGUAGE plpgsql
                     AS $$ BEGIN RAISE NOTICE 'computed'; RETURN a; END $$;
                 ALTER TABLE t ADD n int; CREATE INDEX ON t USING gin (noted(a))
                 """);
-        assertThat(answer("UPDATE t SET n = 1 WHERE id = 1")).containsOnlyOnce("computed");
+        assertThat(answer("UPDATE t SET n = 1 WHERE id = 1")).isEqualTo("UPDATE 1");
+        assertThat(answer("UPDATE t SET a = a || 8 WHERE id = 1")).containsOnlyOnce("computed");
 
         Statements.run(session, "UPDATE t SET id = id + 10; UPDATE t SET a = a[2:] || 7");
         assertThat(answer(CHECK)).endsWith("ADMIN CHECK TABLE");
