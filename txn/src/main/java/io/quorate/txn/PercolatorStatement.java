@@ -275,6 +275,11 @@ final class PercolatorStatement implements TxnStatement {
     }
 
     @Override
+    public boolean validatesReads() {
+        return parts.options().isolation() == Isolation.SERIALIZABLE && !parts.options().readOnly();
+    }
+
+    @Override
     public boolean rechecksRows() {
         return locking.rechecksRows();
     }

@@ -348,6 +348,12 @@ public class AdaptedTransaction
         transaction.changesKeyOf(key);
     }
 
+    /// The released interface does not tell the isolation level.
+    @Override
+    public boolean validatesReads() {
+        return true;
+    }
+
     /// The released interface cannot lock a version after the snapshot.
     @Override
     public boolean rechecksRows() {

@@ -31,6 +31,9 @@ public interface StatementAccess {
 
     // Reading.
 
+    /// Whether the commit may validate what is read, so that a needless read can make it fail.
+    boolean validatesReads();
+
     /// The value of each key, or null. There is no list if the values exceed `bytesMax` together.
     @Nullable List<@Nullable ByteSlice> get(List<ByteSlice> keys, long bytesMax);
 

@@ -98,6 +98,19 @@ public final class PartitionMap {
         }
     }
 
+    /// Returns a number that orders range partitions as their keys. Returns [#NONE] for the default
+    /// partition, and if the partitions are no ranges in the plain order of their types.
+    public int rankOf(int partition) {
+        for (int i = 0; i < types.size(); i++) {
+            if (orders.get(i).localeFor(types.get(i)) != null) {
+                return NONE;
+            }
+        }
+        return strategy != Strategy.RANGE || owners.getLast() == partition
+                ? NONE
+                : owners.indexOf(partition);
+    }
+
     private List<Object> point(List<Limit> limits) {
         List<Object> values = new ArrayList<>();
         for (Limit limit : limits) {

@@ -21,6 +21,7 @@ import io.quorate.sql.exec.join.LateralJoinOperator;
 import io.quorate.sql.exec.join.LookupJoinOperator;
 import io.quorate.sql.exec.join.MergeJoinOperator;
 import io.quorate.sql.exec.join.NestedLoopOperator;
+import io.quorate.sql.exec.join.OrderedJoinOperator;
 import io.quorate.sql.exec.row.CommonOperators;
 import io.quorate.sql.exec.row.MaterializeOperator;
 import io.quorate.sql.exec.row.RecursiveOperator;
@@ -101,6 +102,7 @@ final class Operators implements OperatorFactory {
                     new RowOperators.FilterOperator(inputOf(filter, frame), filter, frame);
             case PlanNode.HashJoin join -> new HashJoinOperator(join, frame);
             case PlanNode.MergeJoin join -> new MergeJoinOperator(join, frame);
+            case PlanNode.OrderedJoin join -> new OrderedJoinOperator(join, frame);
             case PlanNode.NestedLoop join -> new NestedLoopOperator(join, frame);
             case PlanNode.LookupJoin join -> new LookupJoinOperator(join, frame);
             case PlanNode.BatchedJoin join -> new BatchedJoinOperator(join, frame);

@@ -6,16 +6,23 @@ import java.util.List;
 
 /// Computes a correlated subquery for all arguments at once.
 ///
-/// @param plan gives the keys of each group, and behind them the results of the calls
-/// @param keys what the keys of the wanted group are, over the subquery's arguments
+/// @param plan returns the keys of each match, and behind them its columns
+/// @param keys the keys of the wanted matches, over the subquery's arguments
 /// @param keyTypes by which keys are compared
-/// @param calls of the subquery
-/// @param value the subquery's, over the results of the calls and its arguments
-/// @param worthwhileRuns after how many runs for single arguments as much was spent as this costs
+/// @param calls the aggregates of which the one match of a key consists; empty if matches are rows
+/// @param rest computes the subquery from the matches of its arguments, which it reads as [#MATCHES]
+/// @param outerTables the ids of the WITH queries around the subquery that `plan` reads
+/// @param worthwhileRuns after this many runs for single arguments, as much was spent as `plan` costs
+/// @param worthwhileKeys the same in keys read, in case those runs cost more than was estimated
 public record GroupedPlan(
         PlanNode plan,
         List<Scalar> keys,
         List<SqlType> keyTypes,
         List<AggregateCall> calls,
-        Scalar value,
-        long worthwhileRuns) {}
+        PlanNode rest,
+        List<Integer> outerTables,
+        long worthwhileRuns,
+        long worthwhileKeys) {
+    /// The id of the common table that holds the matches. No WITH query has it.
+    public static final int MATCHES = -1;
+}

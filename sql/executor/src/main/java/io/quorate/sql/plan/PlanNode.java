@@ -165,6 +165,17 @@ public sealed interface PlanNode {
         }
     }
 
+    /// A join that keeps the order of its left side. INNER, LEFT, SEMI or ANTI.
+    ///
+    /// @param join a [HashJoin] or a [NestedLoop]
+    /// @param order of the left side, by which the rows are sorted if the join spills
+    record OrderedJoin(PlanNode join, List<SortKey> order, double rows) implements PlanNode {
+        @Override
+        public List<PlanNode> inputs() {
+            return join.inputs();
+        }
+    }
+
     /// A join that looks up the rows of a table by values of the left row, for many left rows at once.
     /// INNER, LEFT, SEMI or ANTI.
     ///
@@ -228,10 +239,13 @@ public sealed interface PlanNode {
     record BatchKeys(int width, double rows) implements Leaf {}
 
     /// A join whose right side runs once per left row.
+    ///
+    /// @param grouped computes the right side for all left rows at once; null if there is no such plan
     record LateralJoin(
             JoinKind kind,
             PlanNode left,
             PlanNode right,
+            @Nullable GroupedPlan grouped,
             List<Scalar> arguments,
             @Nullable Scalar condition,
             int rightWidth,
@@ -387,8 +401,13 @@ public sealed interface PlanNode {
             implements Single {}
 
     /// UNION ALL of inputs that are ordered by the keys, in that order.
-    record MergeAppend(List<PlanNode> inputs, List<SortKey> keys, double rows)
-            implements PlanNode {}
+    ///
+    /// @param ranks of each input: its rows precede those of all inputs with a higher rank, which are opened only then
+    record MergeAppend(List<PlanNode> inputs, List<SortKey> keys, List<Integer> ranks, double rows)
+            implements PlanNode {
+        /// The rank of an input whose rows may lie anywhere in the order.
+        public static final int UNRANKED = -1;
+    }
 
     /// @param limit and `offset` are without a row; a null limit is none
     record Limit(PlanNode input, @Nullable Scalar limit, @Nullable Scalar offset, double rows)
@@ -447,7 +466,7 @@ public sealed interface PlanNode {
         }
     }
 
-    record CommonScan(int id, String name, double rows) implements Leaf {}
+    record CommonScan(int id, String name, int width, double rows) implements Leaf {}
 
     record Recursive(
             int id,

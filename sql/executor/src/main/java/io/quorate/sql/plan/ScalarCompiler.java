@@ -24,10 +24,11 @@ public final class ScalarCompiler {
             return plan(query);
         }
 
-        /// How to compute what the subquery gives for all arguments; null where that is impossible.
+        /// Plans a correlated query for all its arguments at once. Returns null if that is impossible or needless.
         ///
-        /// @param single what computes it for some
-        default @Nullable GroupedPlan planGrouped(Subquery subquery, PlanNode single) {
+        /// @param single its plan for one set of arguments
+        default @Nullable GroupedPlan planGrouped(
+                Rel query, boolean testsExistence, PlanNode single) {
             return null;
         }
     }
@@ -50,6 +51,11 @@ public final class ScalarCompiler {
 
     public Scalar filter(Expr condition) {
         return compile(condition, true);
+    }
+
+    /// See [SubqueryPlanner#planGrouped].
+    public @Nullable GroupedPlan planLateral(Rel query, PlanNode single) {
+        return planner.planGrouped(query, false, single);
     }
 
     private Scalar compile(Expr expr, boolean isFilter) {
@@ -80,12 +86,13 @@ public final class ScalarCompiler {
                 subplans.add(new Subplan(subquery, original.plan(), null));
                 return;
             }
-            PlanNode plan =
-                    subquery.kind() == Expr.SubqueryKind.EXISTS
-                            ? planner.planFirstRow(withoutOutputs(subquery.query()))
-                            : planner.plan(subquery.query());
+            boolean testsExistence = subquery.kind() == Expr.SubqueryKind.EXISTS;
+            Rel query = testsExistence ? withoutOutputs(subquery.query()) : subquery.query();
+            PlanNode plan = testsExistence ? planner.planFirstRow(query) : planner.plan(query);
             GroupedPlan grouped =
-                    subquery.arguments().isEmpty() ? null : planner.planGrouped(subquery, plan);
+                    subquery.arguments().isEmpty()
+                            ? null
+                            : planner.planGrouped(query, testsExistence, plan);
             subplans.add(new Subplan(subquery, plan, grouped));
             if (subquery.arguments().isEmpty()) {
                 independent.put(subquery.query(), subplans.getLast());

@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rechecks;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostedPlan;
 import io.quorate.sql.optimize.distribute.Distribution;
@@ -205,6 +206,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
         if (plan == null) {
             plan = optimize(query, false);
             laterals.put(query, plan);
+            costs.put(plan.node(), plan.cost());
         }
         return plan;
     }
@@ -216,21 +218,25 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
 
     /// The executor switches to the decorrelated plan once the correlated one has cost as much.
     @Override
-    public @Nullable GroupedPlan planGrouped(Expr.Subquery subquery, PlanNode single) {
+    public @Nullable GroupedPlan planGrouped(Rel query, boolean testsExistence, PlanNode single) {
         GroupedQuery grouped =
-                rules.contains(PlannerRule.GROUP_SUBQUERIES) ? GroupedQuery.of(subquery) : null;
-        if (grouped == null) {
+                rules.contains(PlannerRule.GROUP_SUBQUERIES)
+                        ? GroupedQuery.of(query, testsExistence)
+                        : null;
+        if (grouped == null || !grouped.improves(single)) {
             return null;
         }
-        CostedPlan plan = optimize(grouped.rel(), false);
+        CostedPlan all = optimize(grouped.all(), false);
         Cost once = Check.present(costs.get(single), "the subquery has been planned");
         return new GroupedPlan(
-                plan.node(),
+                all.node(),
                 compiler().compileAll(grouped.keys()),
                 grouped.keyTypes(),
                 grouped.calls(),
-                compiler().compile(grouped.value()),
-                Math.round(plan.cost().divideBy(once)));
+                optimize(grouped.rest(), testsExistence).node(),
+                Rels.outerTables(grouped.all()),
+                Math.round(all.cost().divideBy(once)),
+                Math.max(1, Math.round(all.cost().rows() / 2)));
     }
 
     private CostedPlan optimize(Rel bound, boolean firstRowOnly) {

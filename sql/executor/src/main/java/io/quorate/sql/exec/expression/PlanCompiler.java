@@ -163,12 +163,20 @@ public final class PlanCompiler {
             case PlanNode.HashJoin join -> join(join);
             case PlanNode.MergeJoin merge -> join(merge.join());
             case PlanNode.NestedLoop join -> scalar(join.condition());
+            case PlanNode.OrderedJoin ordered -> {
+                if (ordered.join() instanceof PlanNode.HashJoin join) {
+                    join(join);
+                } else {
+                    scalar(((PlanNode.NestedLoop) ordered.join()).condition());
+                }
+            }
             case PlanNode.LookupJoin join ->
                     access(join.access(), join.filter()).scalar(join.residual());
             case PlanNode.BatchedJoin join ->
                     scalars(join.leftKeys()).scalars(join.rightKeys()).scalar(join.residual());
             case PlanNode.BatchKeys _ -> {}
-            case PlanNode.LateralJoin join -> scalars(join.arguments()).scalar(join.condition());
+            case PlanNode.LateralJoin join ->
+                    scalars(join.arguments()).scalar(join.condition()).grouped(join.grouped());
             case PlanNode.Aggregate aggregate -> aggregate(aggregate);
             case PlanNode.StreamAggregate stream -> aggregate(stream.aggregate());
             case PlanNode.Gather gather -> {
@@ -407,12 +415,21 @@ public final class PlanCompiler {
         compiled.put(scalar, ExpressionCompiler.evaluatorOf(scalar));
         for (Subplan subplan : scalar.subplans()) {
             node(subplan.plan(), Demands.of(subplan.subquery()));
-            GroupedPlan grouped = subplan.grouped();
-            if (grouped != null) {
-                node(grouped.plan());
-                scalars(grouped.keys()).scalar(grouped.value());
-            }
+            grouped(subplan.grouped());
         }
         return this;
+    }
+
+    private PlanCompiler grouped(@Nullable GroupedPlan grouped) {
+        if (grouped == null) {
+            return this;
+        }
+        node(grouped.plan());
+        int routineCallsBefore = routineCalls;
+        workingTables.add(GroupedPlan.MATCHES);
+        node(grouped.rest());
+        // The subquery is not volatile, so its matches hide no such call.
+        routineCalls = routineCallsBefore;
+        return scalars(grouped.keys());
     }
 }

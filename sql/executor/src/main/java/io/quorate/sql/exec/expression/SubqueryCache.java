@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.Workspace;
-import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.numeric.Numeric;
 import io.quorate.sql.type.value.HeapSize;
@@ -31,8 +30,6 @@ final class SubqueryCache implements Frame.Resource {
     private final Map<List<@Nullable Object>, @Nullable Object> results = new HashMap<>();
     private final Account account;
     private final long bytesMax;
-    private long misses;
-    private @Nullable GroupedResults groups;
 
     SubqueryCache(Workspace workspace, boolean hasArguments) {
         account = hasArguments ? workspace.spillable() : workspace.fixed();
@@ -78,14 +75,6 @@ final class SubqueryCache implements Frame.Resource {
         }
         results.put(key, result);
         return true;
-    }
-
-    /// Counts a miss. Returns the results for all arguments once computing them has become worthwhile.
-    @Nullable GroupedResults afterMiss(GroupedPlan plan, Frame frame) {
-        if (misses++ == plan.worthwhileRuns()) {
-            groups = GroupedResults.tryCompute(plan, frame);
-        }
-        return groups;
     }
 
     @Override

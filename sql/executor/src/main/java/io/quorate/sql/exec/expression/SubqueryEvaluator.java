@@ -12,6 +12,7 @@ import io.quorate.sql.exec.runtime.CommonTable;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.GroupKey;
+import io.quorate.sql.exec.runtime.GroupedRuns;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.HeldRows;
@@ -133,10 +134,6 @@ final class SubqueryEvaluator implements Evaluator {
         if (key != null && cache.contains(key)) {
             return cache.get(key);
         }
-        GroupedResults all = grouped == null ? null : cache.afterMiss(grouped, home);
-        if (all != null) {
-            return all.valueIn(frame.invoke(values));
-        }
         Object result = run(frame, row, values, computation);
         if (key == null) {
             return result;
@@ -163,8 +160,12 @@ final class SubqueryEvaluator implements Evaluator {
         }
     }
 
+    private Operator operator(Frame invocation) {
+        return GroupedRuns.operator(plan, grouped, invocation);
+    }
+
     private @Nullable Object scalar(Frame frame) {
-        Operator operator = frame.operator(plan);
+        Operator operator = operator(frame);
         try {
             operator.open();
             @Nullable Object[] first = operator.next();
@@ -183,7 +184,7 @@ final class SubqueryEvaluator implements Evaluator {
     }
 
     private Object exists(Frame frame) {
-        Operator operator = frame.operator(plan);
+        Operator operator = operator(frame);
         try {
             operator.expect(1);
             operator.open();
@@ -196,7 +197,7 @@ final class SubqueryEvaluator implements Evaluator {
     private Object array(Frame frame) {
         List<@Nullable Object> elements = new ArrayList<>();
         try (Account account = frame.run().workspace().fixed();
-                HeldRows rows = frame.run().hold(frame.operator(plan))) {
+                HeldRows rows = frame.run().hold(operator(frame))) {
             for (@Nullable Object[] row : rows) {
                 account.take(HeapSize.of(row[0]) + HeapSize.REFERENCE);
                 elements.add(row[0]);
@@ -318,7 +319,7 @@ final class SubqueryEvaluator implements Evaluator {
     }
 
     private Object answers(Frame frame) {
-        HeldRows rows = frame.run().hold(frame.operator(plan));
+        HeldRows rows = frame.run().hold(operator(frame));
         return new Answers(rows, hashTypes, frame.run().workspace().fixed());
     }
 

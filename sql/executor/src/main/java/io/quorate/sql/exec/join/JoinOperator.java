@@ -83,6 +83,11 @@ abstract class JoinOperator implements Operator {
     /// The left rows of the pair that a piece matched, by number; null where there is one piece only.
     private @Nullable BitSet matchedLefts;
 
+    private boolean isLeftOpen;
+
+    /// The first left row, if it was read before the right side.
+    private @Nullable Object @Nullable [] peeked;
+
     private int leftNumber;
     private @Nullable Object @Nullable [] leftRow;
 
@@ -170,6 +175,14 @@ abstract class JoinOperator implements Operator {
             left.reuseRows();
         }
         memory = frame.run().workspace().spillable();
+        if (peeksLeft()) {
+            openLeft();
+            peeked = left.next();
+            if (peeked == null) {
+                phase = Phase.NEXT_PIECE;
+                return;
+            }
+        }
         right.open();
         try {
             @Nullable Object[] row = hold(right::next);
@@ -183,13 +196,45 @@ abstract class JoinOperator implements Operator {
             return;
         }
         if (keepsLeft()) {
-            left.open();
+            openLeft();
         } else if (held.isEmpty()) {
             phase = Phase.NEXT_PIECE;
-        } else {
+        } else if (!isLeftOpen) {
             restrictLeft(left);
+            openLeft();
+        }
+    }
+
+    /// Whether to read a left row first, so that an empty left side spares the right one. The left
+    /// side then gets no runtime filter, which matters only if it is the larger one.
+    private boolean peeksLeft() {
+        return kind == JoinKind.LEFT
+                || kind == JoinKind.ANTI
+                || (kind == JoinKind.SEMI
+                        && node.inputs().getFirst().rows() < node.inputs().getLast().rows());
+    }
+
+    private void openLeft() {
+        if (!isLeftOpen) {
+            isLeftOpen = true;
             left.open();
         }
+    }
+
+    private @Nullable Object @Nullable [] pullLeft() {
+        @Nullable Object[] row = peeked;
+        peeked = null;
+        return row != null ? row : left.next();
+    }
+
+    /// Whether the rows come in the order of the left side. Known after [#open].
+    final boolean keepsOrder() {
+        return files == null && !keepsRight();
+    }
+
+    /// Passes a hint of [Operator#expect] to the left side.
+    final void expectLeft(int rows) {
+        left.expect(rows);
     }
 
     private interface Rows {
@@ -245,8 +290,8 @@ abstract class JoinOperator implements Operator {
             rights.add(hashOfRight(row), row);
         }
         Partitions lefts = new Partitions(parts, 0);
-        left.open();
-        for (@Nullable Object[] row = left.next(); row != null; row = left.next()) {
+        openLeft();
+        for (@Nullable Object[] row = pullLeft(); row != null; row = pullLeft()) {
             Cancellation.step();
             lefts.add(hashOfLeft(row), row);
         }
@@ -454,7 +499,7 @@ abstract class JoinOperator implements Operator {
     private @Nullable Object @Nullable [] nextLeft() {
         leftNumber++;
         if (pair == null) {
-            return left.next();
+            return pullLeft();
         }
         return leftRows == null ? null : leftRows.next();
     }

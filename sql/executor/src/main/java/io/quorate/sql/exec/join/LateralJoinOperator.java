@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.GroupedRuns;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.plan.PlanNode;
@@ -75,7 +76,7 @@ public final class LateralJoinOperator implements Operator {
         invocation =
                 frame.invoke(
                         Evaluator.all(arguments, frame, row), frame.seriesFrom(row, arguments));
-        Operator opened = invocation.operator(node.right());
+        Operator opened = GroupedRuns.operator(node.right(), node.grouped(), invocation);
         right = opened;
         opened.open();
         return true;

@@ -66,6 +66,7 @@ public final class LookupJoinOperator implements Operator {
     private final boolean dropsUnmatched;
     private final ArrayDeque<Lookup> pending = new ArrayDeque<>();
     private final RangeCache cache = new RangeCache();
+    private final WholeIndex whole;
     private @Nullable Lookup current;
     private boolean matched;
 
@@ -108,6 +109,7 @@ public final class LookupJoinOperator implements Operator {
         this.frame = frame;
         this.dropsUnmatched = node.kind() == JoinKind.INNER || node.kind() == JoinKind.SEMI;
         this.table = node.table();
+        this.whole = new WholeIndex(node, frame);
         this.indexOnly = node.isIndexOnly();
         this.reader = new IndexReader(table, node.access(), indexOnly, frame);
         this.decoder =
@@ -390,12 +392,16 @@ public final class LookupJoinOperator implements Operator {
                         && node.residual() == null;
         int rows = needsOne ? 1 : RANGE_ROWS;
         List<List<KeyValue>> found =
-                StatementMemory.pages()
-                        .<@Nullable List<List<KeyValue>>>read(
-                                rows * unread.size(),
-                                KeyReader.BATCH_BYTES_MAX,
-                                bytesMax ->
-                                        frame.context().statement().scan(unread, rows, bytesMax));
+                whole.serves(unread.size())
+                        ? unread.stream().map(range -> whole.in(range, rows)).toList()
+                        : StatementMemory.pages()
+                                .<@Nullable List<List<KeyValue>>>read(
+                                        rows * unread.size(),
+                                        KeyReader.BATCH_BYTES_MAX,
+                                        bytesMax ->
+                                                frame.context()
+                                                        .statement()
+                                                        .scan(unread, rows, bytesMax));
         return found == null
                 ? Collections.nCopies(unread.size(), null)
                 : found.stream()
@@ -430,7 +436,7 @@ public final class LookupJoinOperator implements Operator {
             pending.add(new Lookup(row, onePerRow(own)));
             lookups += keys.size();
         }
-        if (!fetch(wanted, matches) || !fetchRows(matches)) {
+        if (!findEntries(wanted, matches) || !fetchRows(matches)) {
             pending.clear();
         } else {
             frame.context().countIndexScans(table.table(), node.access().index(), lookups);
@@ -439,6 +445,18 @@ public final class LookupJoinOperator implements Operator {
             stream(batch.subList(pending.size(), batch.size()));
             points = Math.max(1, batch.size() / 4);
         }
+    }
+
+    /// As [#fetch], for keys of the join's index.
+    private boolean findEntries(List<ByteSlice> keys, List<Match> matches) {
+        if (!whole.serves(keys.size())) {
+            return fetch(keys, matches);
+        }
+        for (int i = 0; i < keys.size(); i++) {
+            ByteSlice value = whole.get(keys.get(i));
+            matches.get(i).stored = value == null ? null : new KeyValue(keys.get(i), value);
+        }
+        return true;
     }
 
     /// Replaces the entries of a secondary index by their rows. False if those are too large for one batch.
@@ -492,5 +510,6 @@ public final class LookupJoinOperator implements Operator {
         left.close();
         pending.clear();
         cache.clear();
+        whole.close();
     }
 }

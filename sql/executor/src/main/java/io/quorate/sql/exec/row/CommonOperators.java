@@ -3,6 +3,7 @@ package io.quorate.sql.exec.row;
 import io.quorate.common.check.Check;
 import io.quorate.sql.exec.runtime.CommonTable;
 import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.GroupedRuns;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
@@ -89,6 +90,7 @@ public final class CommonOperators {
                     switch (frame.find(new CommonTable.Key(node.id()))) {
                         case CommonTable table -> table.read();
                         case HeldRows workingTable -> workingTable.read();
+                        case GroupedRuns.Matches matches -> new HeldRows.ListSource(matches.rows());
                         case null, default ->
                                 throw Check.unreachable("a common table is read inside its WITH");
                     };

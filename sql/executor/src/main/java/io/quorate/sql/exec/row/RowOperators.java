@@ -151,6 +151,9 @@ public final class RowOperators {
         private final Evaluator condition;
         private final Frame frame;
 
+        /// Whether the condition reads no column and is false, so that the input is not opened.
+        private boolean isEmpty;
+
         public FilterOperator(Operator input, PlanNode.Filter node, Frame frame) {
             this.input = input;
             this.node = node;
@@ -177,13 +180,16 @@ public final class RowOperators {
 
         @Override
         public void open() {
-            input.open();
+            isEmpty = Exprs.isRowless(node.condition().expr()) && !frame.mayHold(node.condition());
+            if (!isEmpty) {
+                input.open();
+            }
         }
 
         @Override
         public @Nullable Object @Nullable [] next() {
             while (true) {
-                @Nullable Object[] row = input.next();
+                @Nullable Object[] row = isEmpty ? null : input.next();
                 if (row == null || condition.holds(frame, row)) {
                     return row;
                 }

@@ -185,6 +185,21 @@ public final class Frame {
         return guard.test().admits(values, call.format());
     }
 
+    /// Tests a condition that reads no column, before any row is read. A data exception counts as
+    /// true: another condition may protect this one, and otherwise the first row fails alike.
+    public boolean mayHold(Scalar condition) {
+        try {
+            return passes(condition, Evaluator.NO_ROW);
+        } catch (QuorateException failure) {
+            if (!failure.code().isDataException()
+                    || !condition.subplans().isEmpty()
+                    || Exprs.callsRoutine(condition.expr())) {
+                throw failure;
+            }
+            return true;
+        }
+    }
+
     public @Nullable Object argument(int index) {
         return arguments[index];
     }

@@ -115,6 +115,11 @@ final class SeveralChanges implements StatementAccess {
     }
 
     @Override
+    public boolean validatesReads() {
+        return statement.validatesReads();
+    }
+
+    @Override
     public boolean rechecksRows() {
         return statement.rechecksRows();
     }

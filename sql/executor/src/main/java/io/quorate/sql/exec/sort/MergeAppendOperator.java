@@ -10,21 +10,25 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Merges ordered inputs. Of equal rows, those of the earlier input come first.
 public final class MergeAppendOperator implements Operator {
-    /// All inputs are open at once. Each is taken to buffer as much as it has returned, up to a page of this size.
+    /// Each open input is taken to buffer as much as it has returned, up to a page of this size.
     private static final long PAGE_BYTES = 1 << 20;
 
     private static final class Branch {
         final int number;
+        final boolean isRanked;
         final Operator operator;
         @Nullable Object[] head = Evaluator.NO_ROW;
         long bufferedBytes;
 
-        Branch(int number, Operator operator) {
+        Branch(int number, boolean isRanked, Operator operator) {
+            this.isRanked = isRanked;
             this.number = number;
             this.operator = operator;
         }
@@ -32,15 +36,28 @@ public final class MergeAppendOperator implements Operator {
 
     private final List<Branch> branches = new ArrayList<>();
     private final PriorityQueue<Branch> heap;
-    private boolean isStarted;
+
+    /// The branches that are not open yet, by rank.
+    private final NavigableMap<Integer, List<Branch>> waiting = new TreeMap<>();
+
+    /// The number of open branches that have a rank.
+    private int openRanked;
+
     private long bufferedBytes;
 
     /// The branch of the last row. It advances only when another row is asked for.
     private @Nullable Branch last;
 
     public MergeAppendOperator(PlanNode.MergeAppend node, Frame frame) {
-        node.inputs()
-                .forEach(input -> branches.add(new Branch(branches.size(), frame.operator(input))));
+        for (PlanNode input : node.inputs()) {
+            int rank = node.ranks().get(branches.size());
+            branches.add(
+                    new Branch(
+                            branches.size(),
+                            rank != PlanNode.MergeAppend.UNRANKED,
+                            frame.operator(input)));
+            waiting.computeIfAbsent(rank, _ -> new ArrayList<>()).add(branches.getLast());
+        }
         RowOrder order = new RowOrder(node.keys());
         heap =
                 new PriorityQueue<>((left, right) -> {
@@ -49,11 +66,13 @@ public final class MergeAppendOperator implements Operator {
                 });
     }
 
-    /// Each branch begins with twice its share.
+    /// Each branch begins with twice its share among the branches of its rank.
     @Override
     public void expect(int rows) {
-        int each = Math.clamp(Math.ceilDiv(2L * rows, branches.size()), 1, rows);
-        branches.forEach(branch -> branch.operator.expect(each));
+        for (List<Branch> together : waiting.values()) {
+            int each = Math.clamp(Math.ceilDiv(2L * rows, together.size()), 1, rows);
+            together.forEach(branch -> branch.operator.expect(each));
+        }
     }
 
     @Override
@@ -61,14 +80,16 @@ public final class MergeAppendOperator implements Operator {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        if (!isStarted) {
-            isStarted = true;
-            for (Branch branch : branches) {
+        if (last != null) {
+            advance(last);
+        }
+        // The branches without a rank come first in the map.
+        while (openRanked == 0 && !waiting.isEmpty()) {
+            for (Branch branch : waiting.pollFirstEntry().getValue()) {
+                openRanked += branch.isRanked ? 1 : 0;
                 branch.operator.open();
                 advance(branch);
             }
-        } else if (last != null) {
-            advance(last);
         }
         last = heap.poll();
         return last == null ? null : last.head;
@@ -79,6 +100,7 @@ public final class MergeAppendOperator implements Operator {
         @Nullable Object[] row = branch.operator.next();
         if (row == null) {
             bufferedBytes -= branch.bufferedBytes;
+            openRanked -= branch.isRanked ? 1 : 0;
             return;
         }
         if (branch.bufferedBytes < PAGE_BYTES) {

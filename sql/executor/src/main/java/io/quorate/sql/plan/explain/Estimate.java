@@ -32,6 +32,9 @@ record Estimate(double startup, double total, List<Integer> widths) {
 
     /// @param steps the node's inputs, then its common tables and subplans
     static Estimate of(PlanNode node, List<PlanStep> steps) {
+        if (node instanceof PlanNode.OrderedJoin ordered) {
+            return of(ordered.join(), steps);
+        }
         List<PlanNode> inputs = node.inputs();
         double inputRows = inputs.stream().mapToDouble(PlanNode::rows).sum();
         double startup = 0;

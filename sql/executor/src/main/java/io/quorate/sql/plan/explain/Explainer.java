@@ -63,6 +63,9 @@ final class Explainer {
         for (PlanNode input : node.inputs()) {
             steps.add(step(input, ""));
         }
+        if (node instanceof PlanNode.LateralJoin join && join.grouped() != null) {
+            steps.add(step(join.grouped().plan(), "Lateral" + PlanStep.FOR_ALL_ROWS));
+        }
         if (node instanceof PlanNode.With with) {
             with.tables().forEach(table -> steps.add(step(table.plan(), "CTE " + table.name())));
         }
@@ -126,6 +129,10 @@ final class Explainer {
                 PlanNode.HashJoin join = merge.join();
                 line("Merge Cond", equalities(join, join.leftKeys(), join.rightKeys()));
                 text(join.residual(), "Join Filter", pairNames(join), subplans);
+            }
+            case PlanNode.OrderedJoin ordered -> {
+                subplans.addAll(details(ordered.join()));
+                list("Presorted Key", sortKeys(ordered.order(), names(ordered)));
             }
             case PlanNode.NestedLoop join ->
                     text(join.condition(), "Join Filter", pairNames(join), subplans);
@@ -377,6 +384,7 @@ final class Explainer {
                     texts(project.expressions(), names(project.input()));
             case PlanNode.HashJoin join -> joinNames(join.kind(), join);
             case PlanNode.MergeJoin merge -> names(merge.join());
+            case PlanNode.OrderedJoin ordered -> names(ordered.join());
             case PlanNode.NestedLoop join -> joinNames(join.kind(), join);
             case PlanNode.BatchedJoin join -> joinNames(join.kind(), join);
             case PlanNode.BatchKeys keys -> numbered("key", keys.width());
@@ -410,7 +418,7 @@ final class Explainer {
             case PlanNode.MergeAppend append -> names(append.inputs().getFirst());
             case PlanNode.With with -> names(with.body());
             case PlanNode.Recursive recursive -> names(recursive.base());
-            case PlanNode.CommonScan scan -> List.of();
+            case PlanNode.CommonScan scan -> numbered(scan.name() + ".column", scan.width());
             case PlanNode.Given given -> List.of();
             case PlanNode.Single single -> names(single.input());
         };

@@ -31,6 +31,7 @@ final class PlanTitles {
             case PlanNode.Filter filter -> "Filter";
             case PlanNode.HashJoin join -> "Hash" + kind(join.kind()) + " Join";
             case PlanNode.MergeJoin merge -> "Merge" + kind(merge.join().kind()) + " Join";
+            case PlanNode.OrderedJoin ordered -> of(ordered.join());
             case PlanNode.NestedLoop join -> "Nested Loop" + kind(join.kind());
             case PlanNode.LookupJoin join ->
                     (join.isIndexOnly() ? "Index Only Lookup" : "Index Lookup")
@@ -99,6 +100,7 @@ final class PlanTitles {
             case PlanNode.FunctionScan scan -> all.put("Alias", scan.alias());
             case PlanNode.HashJoin join -> join(all, "Hash Join", join.kind());
             case PlanNode.MergeJoin merge -> join(all, "Merge Join", merge.join().kind());
+            case PlanNode.OrderedJoin ordered -> all.putAll(properties(ordered.join()));
             case PlanNode.NestedLoop join -> join(all, "Nested Loop", join.kind());
             case PlanNode.BatchedJoin join -> join(all, "Batched Join", join.kind());
             case PlanNode.LateralJoin join -> join(all, "Nested Loop", join.kind());

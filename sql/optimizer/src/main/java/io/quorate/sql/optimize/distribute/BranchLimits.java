@@ -33,6 +33,7 @@ public record BranchLimits(
                     new PlanNode.MergeAppend(
                             append.inputs().stream().map(this::branch).toList(),
                             append.keys(),
+                            append.ranks(),
                             append.rows());
             case PlanNode.Project project when isPure(project) ->
                     new PlanNode.Project(

@@ -8,11 +8,11 @@ import java.util.function.Function;
 
 /// Finds the columns that must not be NULL for a condition to hold. An outer join that pads one of them with NULL
 /// below that condition is an inner join.
-final class NullRejection {
+public final class NullRejection {
     private NullRejection() {}
 
     /// The slots of which any one, if NULL, keeps the condition from being true.
-    static BitSet of(Expr condition) {
+    public static BitSet of(Expr condition) {
         return switch (condition) {
             case Expr.And and -> union(and.children(), NullRejection::of);
             case Expr.Or or -> {

@@ -39,6 +39,15 @@ public record Column(RelNode node, int slot) {
         return column;
     }
 
+    /// The table column of which it is an exact copy in every row; null if there is none.
+    public @Nullable Column copied() {
+        Column column = this;
+        while (column != null && !(column.node instanceof LogicalScan)) {
+            column = column.source(false);
+        }
+        return column;
+    }
+
     /// An equality with a value that holds for all rows; null if none is known.
     public @Nullable Equality constant() {
         for (Column column = this; column != null; column = column.source(false)) {

@@ -6,7 +6,7 @@ public enum PlannerRule {
     MERGE_FILTERS,
     /// Filters go below projections.
     FILTER_BELOW_PROJECTION,
-    /// Filters go into joins and through them, and make inner joins of outer ones.
+    /// Filters go into joins and through them, and make inner joins or anti-joins of outer ones.
     FILTER_INTO_JOIN,
     /// Filters go below UNION, INTERSECT and EXCEPT.
     FILTER_BELOW_SET_OPERATION,
@@ -42,6 +42,8 @@ public enum PlannerRule {
     REORDER_JOINS,
     /// Equal rows find each other by a hash table.
     HASH_JOIN,
+    /// Under a LIMIT, a hash join or nested loop with a small inner side keeps the order of its outer side.
+    ORDERED_JOIN,
     /// A join whose rows are wanted in the order of its keys merges two ordered inputs.
     MERGE_JOIN,
     /// The right rows of a join are looked up by an index.

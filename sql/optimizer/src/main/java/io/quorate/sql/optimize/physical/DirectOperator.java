@@ -100,7 +100,8 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
                             operation.types(),
                             rows);
             case Rel.With with -> with(with, inputs);
-            case Rel.CommonScan scan -> new PlanNode.CommonScan(scan.id(), scan.name(), rows);
+            case Rel.CommonScan scan ->
+                    new PlanNode.CommonScan(scan.id(), scan.name(), scan.types().size(), rows);
             case Rel.Recursive recursive ->
                     new PlanNode.Recursive(
                             recursive.id(),

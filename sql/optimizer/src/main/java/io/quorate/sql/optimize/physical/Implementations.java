@@ -42,6 +42,7 @@ public final class Implementations {
     private final RegionPushdown pushdown;
     private final boolean mayNeedOrder;
     private final boolean mayMerge;
+    private final boolean mayKeepJoinOrder;
     private final boolean mayApproximate;
     private final Lookups lookups;
 
@@ -51,6 +52,12 @@ public final class Implementations {
         this.pushdown = pushdown;
         this.mayNeedOrder = mayNeedOrder(query);
         this.mayMerge = mayNeedOrder && rules.contains(PlannerRule.MERGE_JOIN);
+        this.mayKeepJoinOrder =
+                mayNeedOrder
+                        && uses(PlannerRule.ORDERED_JOIN)
+                        && Nodes.any(
+                                query,
+                                each -> each instanceof Sort sort && Nodes.spec(sort).isLimited());
         this.mayApproximate =
                 mayNeedOrder
                         && usesIndexOrder()
@@ -259,7 +266,12 @@ public final class Implementations {
             orientations.add(written.swapped());
         }
         for (JoinSides sides : orientations) {
-            operators.add(HashJoin.of(sides, uses(PlannerRule.HASH_JOIN)));
+            HashJoin hashed = HashJoin.of(sides, uses(PlannerRule.HASH_JOIN));
+            operators.add(hashed);
+            OrderedJoin ordered = mayKeepJoinOrder ? OrderedJoin.of(hashed) : null;
+            if (ordered != null) {
+                operators.add(ordered);
+            }
             operators.addAll(LookupJoin.all(sides, lookups));
             MergeJoin merge = mayMerge ? MergeJoin.of(sides) : null;
             if (merge != null) {

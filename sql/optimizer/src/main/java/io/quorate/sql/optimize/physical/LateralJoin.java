@@ -41,6 +41,7 @@ record LateralJoin(RelNode node, Rel.Lateral lateral) implements PhysicalOperato
                         lateral.kind(),
                         builder.inOrder(inputs.getFirst()),
                         right().node(),
+                        builder.compiler().planLateral(lateral.right(), right().node()),
                         builder.compileAll(lateral.arguments()),
                         builder.condition(Exprs.conjuncts(lateral.condition())),
                         lateral.right().types().size(),

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A UNION ALL that delivers an order by merging its branches. Each branch takes the order from an index, or is sorted.
 record MergeAppend(RelNode node) implements PhysicalOperator {
-    /// All branches are open at once, and their pages grow as they are read. So many may be read to any length.
+    /// The pages of open branches grow as they are read. This many may be open, and be read to any length.
     private static final int LONG_BRANCHES_MAX = 16;
 
     /// What may be read of more branches together.
@@ -66,7 +66,9 @@ record MergeAppend(RelNode node) implements PhysicalOperator {
         Requirement ofBranch =
                 required.isApproximate() ? required.withoutPage() : required.unordered();
         return required.sortKeys() == null
-                        || (branches > LONG_BRANCHES_MAX && rowsRead(required) > ROWS_MAX)
+                        || (branches > LONG_BRANCHES_MAX
+                                && rowsRead(required) > ROWS_MAX
+                                && BranchRanks.openMax(ranks(required)) > LONG_BRANCHES_MAX)
                 ? null
                 : Collections.nCopies(branches, ofBranch);
     }
@@ -88,7 +90,12 @@ record MergeAppend(RelNode node) implements PhysicalOperator {
                 new PlanNode.MergeAppend(
                         inputs.stream().map(builder::inOrder).toList(),
                         keys(required),
+                        ranks(required),
                         Metadata.rows(node)));
+    }
+
+    private List<Integer> ranks(Requirement required) {
+        return BranchRanks.of(branches(node), keys(required));
     }
 
     private static List<SortKey> keys(Requirement required) {

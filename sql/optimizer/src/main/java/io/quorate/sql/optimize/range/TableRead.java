@@ -136,7 +136,7 @@ public final class TableRead {
                                 .filter(each ->
                                         Exprs.isRowless(each) && !Exprs.hasSideEffects(each))
                                 .toList();
-        return rowless.isEmpty() || pathByKey() != null
+        return rowless.isEmpty()
                 ? null
                 : new PartitionGuard(
                         List.of(compiler.compile(Exprs.and(rowless))),

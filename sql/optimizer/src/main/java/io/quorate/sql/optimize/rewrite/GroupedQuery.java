@@ -1,56 +1,66 @@
 package io.quorate.sql.optimize.rewrite;
 
 import io.quorate.sql.algebra.AggregateCall;
-import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.Expr.Subquery;
-import io.quorate.sql.algebra.Expr.SubqueryKind;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rels;
+import io.quorate.sql.optimize.range.Slots;
+import io.quorate.sql.plan.GroupedPlan;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A correlated subquery as one query for all arguments: `(SELECT f(x) FROM t WHERE a = $0)` as
-/// `SELECT a, f(x) FROM t GROUP BY a`.
+/// Divides a subquery that is correlated by equalities into a part that runs once for all arguments,
+/// and the rest. `(SELECT f(x) FROM t WHERE a = $0 AND b > $1)` becomes `SELECT a, x, b FROM t`, and
+/// `SELECT f(x) FROM matches WHERE b > $1` over the rows of one key.
 ///
-/// @param rel gives the keys, then the results of the calls
+/// @param all returns the keys, followed by the columns of the matches
 /// @param keys what the keys are to equal, over the subquery's arguments
-/// @param value the subquery's, over the results of the calls and its arguments
+/// @param calls the aggregates that `all` computes for each key; empty if it computes none
+/// @param rest reads the matches as the common table [GroupedPlan#MATCHES]
 public record GroupedQuery(
-        Rel.Aggregate rel,
-        List<Expr> keys,
-        List<SqlType> keyTypes,
-        List<AggregateCall> calls,
-        Expr value) {
-
-    /// Null for a subquery of another form. Those with queries inside are left alone: each would be planned twice,
-    /// and what is inside it again.
-    public static @Nullable GroupedQuery of(Subquery subquery) {
-        if (subquery.kind() != SubqueryKind.SCALAR
-                || subquery.arguments().isEmpty()
-                || Rels.isVolatile(subquery.query())) {
-            return null;
-        }
-        Rel rel = subquery.query();
-        Expr value = new Expr.ColumnRef(0, rel.types().getFirst());
-        while (rel instanceof Rel.Project project) {
-            value = Exprs.replaceColumns(value, project.expressions());
-            rel = project.input();
-        }
-        return rel instanceof Rel.Aggregate aggregate
-                        && aggregate.groups().isEmpty()
-                        && aggregate.sets().isPlain()
-                        && !hasQueries(rel)
-                        && !Exprs.containsSubquery(value)
-                ? of(aggregate, value)
-                : null;
+        Rel all, List<Expr> keys, List<SqlType> keyTypes, List<AggregateCall> calls, Rel rest) {
+    /// Returns null for a subquery of another form. One with subqueries is left alone, because each
+    /// level would plan the levels below it again.
+    ///
+    /// @param testsExistence whether only the presence of a row matters
+    public static @Nullable GroupedQuery of(Rel query, boolean testsExistence) {
+        return Rels.isVolatile(query) || hasSubqueries(query)
+                ? null
+                : divide(query, testsExistence);
     }
 
-    private static boolean hasQueries(Rel rel) {
+    /// Whether this form can beat the plan for one set of arguments. Aggregates always can. Other
+    /// forms would hold rows that an index or a system view finds as quickly, and a routine may raise
+    /// errors for rows that no argument asks for.
+    public boolean improves(PlanNode single) {
+        boolean[] callsRoutine = new boolean[1];
+        Rels.walk(
+                all,
+                each ->
+                        callsRoutine[0] |=
+                                Rels.expressions(each).stream().anyMatch(Exprs::callsRoutine));
+        return !calls.isEmpty() || (!callsRoutine[0] && !searches(single));
+    }
+
+    /// Whether a plan finds rows by its arguments.
+    private static boolean searches(PlanNode plan) {
+        return switch (plan) {
+            case PlanNode.IndexScan scan ->
+                    scan.access().operands().anyMatch(operand -> isCorrelated(operand.expr()));
+            case PlanNode.ViewScan _ -> true;
+            default -> plan.inputs().stream().anyMatch(GroupedQuery::searches);
+        };
+    }
+
+    private static boolean hasSubqueries(Rel rel) {
         boolean[] found = new boolean[1];
         Rels.walk(
                 rel,
@@ -60,51 +70,145 @@ public record GroupedQuery(
         return found[0];
     }
 
-    private static @Nullable GroupedQuery of(Rel.Aggregate aggregate, Expr value) {
-        List<Expr> own = new ArrayList<>();
-        List<Expr> groups = new ArrayList<>();
-        List<Expr> keys = new ArrayList<>();
-        List<SqlType> keyTypes = new ArrayList<>();
-        Rel input = aggregate.input();
-        while (input instanceof Rel.Filter filter) {
-            for (Expr conjunct : Exprs.conjuncts(filter.condition())) {
-                if (!isCorrelated(conjunct)) {
-                    own.add(conjunct);
-                } else if (!addKey(conjunct, groups, keys, keyTypes)) {
-                    return null;
-                }
-            }
-            input = filter.input();
+    /// Descends to the projection or aggregate that reads the correlated filter.
+    private static @Nullable GroupedQuery divide(Rel rel, boolean testsExistence) {
+        if (rel.inputs().size() != 1 || rel instanceof Rel.Lateral || rel instanceof Rel.With) {
+            return null;
         }
-        Rel rows = own.isEmpty() ? input : new Rel.Filter(input, Exprs.and(own));
-        Rel.Aggregate grouped = new Rel.Aggregate(rows, groups, aggregate.calls());
-        return groups.isEmpty() || Rels.isCorrelated(grouped)
+        Rel input = rel.inputs().getFirst();
+        Correlation correlation =
+                rel instanceof Rel.Project || rel instanceof Rel.Aggregate
+                        ? Correlation.of(input)
+                        : null;
+        if (correlation != null) {
+            return correlation.below(rel, testsExistence);
+        }
+        GroupedQuery inner = divide(input, testsExistence && rel instanceof Rel.Project);
+        return inner == null
                 ? null
-                : new GroupedQuery(grouped, keys, keyTypes, aggregate.calls(), value);
+                : new GroupedQuery(
+                        inner.all,
+                        inner.keys,
+                        inner.keyTypes,
+                        inner.calls,
+                        rel.withInputs(List.of(inner.rest)));
     }
 
-    /// Takes an equality between what rows have and what arguments say.
-    private static boolean addKey(
-            Expr conjunct, List<Expr> groups, List<Expr> keys, List<SqlType> keyTypes) {
-        if (!(conjunct instanceof Expr.Call call) || !call.callee().isOperator("=")) {
-            return false;
-        }
-        Callee callee = call.callee();
-        SqlType type =
-                Datums.commonHashType(callee.argumentTypes().get(0), callee.argumentTypes().get(1));
-        boolean isFirst = !isCorrelated(call.children().get(0));
-        Expr ofRow = call.children().get(isFirst ? 0 : 1);
-        Expr ofArguments = call.children().get(isFirst ? 1 : 0);
-        if (type == null || isCorrelated(ofRow) || !Exprs.slots(ofArguments).isEmpty()) {
-            return false;
-        }
-        groups.add(ofRow);
-        keys.add(ofArguments);
-        keyTypes.add(type);
-        return true;
+    private static Rel matches(List<SqlType> types) {
+        return new Rel.CommonScan(GroupedPlan.MATCHES, "matches", types);
     }
 
     private static boolean isCorrelated(Expr expr) {
-        return Exprs.any(expr, each -> each instanceof Expr.Correlated);
+        return Exprs.any(expr, Expr.Correlated.class::isInstance);
+    }
+
+    /// The conditions of a correlated filter or inner join, by kind.
+    private static final class Correlation {
+        /// The operands of the equalities: those over the row, and those over the arguments.
+        private final List<Expr> groups = new ArrayList<>();
+
+        private final List<Expr> keys = new ArrayList<>();
+        private final List<SqlType> keyTypes = new ArrayList<>();
+
+        private final List<Expr> uncorrelated = new ArrayList<>();
+        private final List<Expr> others = new ArrayList<>();
+
+        /// The uncorrelated rows that pass the uncorrelated conditions.
+        private final Rel rows;
+
+        private Correlation(Rel filtered) {
+            List<Expr> conjuncts = new ArrayList<>();
+            Rel input = filtered;
+            while (input instanceof Rel.Filter filter) {
+                conjuncts.addAll(0, Exprs.conjuncts(filter.condition()));
+                input = filter.input();
+            }
+            if (input instanceof Rel.Join join
+                    && join.kind() == JoinKind.INNER
+                    && isCorrelated(join.condition())) {
+                conjuncts.addAll(0, Exprs.conjuncts(join.condition()));
+                input = new Rel.Join(JoinKind.INNER, join.left(), join.right(), Expr.Constant.TRUE);
+            }
+            for (Expr conjunct : conjuncts) {
+                if (!isCorrelated(conjunct)) {
+                    uncorrelated.add(conjunct);
+                } else if (!addKey(conjunct)) {
+                    others.add(conjunct);
+                }
+            }
+            rows = uncorrelated.isEmpty() ? input : new Rel.Filter(input, Exprs.and(uncorrelated));
+        }
+
+        static @Nullable Correlation of(Rel filtered) {
+            Correlation found = new Correlation(filtered);
+            return found.keys.isEmpty() || Rels.isCorrelated(found.rows) ? null : found;
+        }
+
+        /// Takes an equality between a value of the row and one of the arguments.
+        private boolean addKey(Expr conjunct) {
+            if (!(conjunct instanceof Expr.Call call) || !call.callee().isOperator("=")) {
+                return false;
+            }
+            List<SqlType> types = call.callee().argumentTypes();
+            SqlType type = Datums.commonHashType(types.get(0), types.get(1));
+            boolean isFirst = !isCorrelated(call.children().get(0));
+            Expr ofRow = call.children().get(isFirst ? 0 : 1);
+            Expr ofArguments = call.children().get(isFirst ? 1 : 0);
+            if (type == null || isCorrelated(ofRow) || !Exprs.slots(ofArguments).isEmpty()) {
+                return false;
+            }
+            groups.add(ofRow);
+            keys.add(ofArguments);
+            keyTypes.add(type);
+            return true;
+        }
+
+        /// @param reader the projection or aggregate over the filter
+        GroupedQuery below(Rel reader, boolean testsExistence) {
+            if (others.isEmpty()
+                    && reader instanceof Rel.Aggregate aggregate
+                    && isPlain(aggregate)) {
+                Rel all = new Rel.Aggregate(rows, groups, aggregate.calls());
+                return new GroupedQuery(
+                        all, keys, keyTypes, aggregate.calls(), matches(aggregate.types()));
+            }
+            if (others.isEmpty() && testsExistence && reader instanceof Rel.Project) {
+                Rel rest = reader.withInputs(List.of(matches(List.of())));
+                return new GroupedQuery(
+                        new Rel.Aggregate(rows, groups, List.of()),
+                        keys,
+                        keyTypes,
+                        List.of(),
+                        rest.mapExpressions(output -> Expr.Constant.nullOf(output.type())));
+            }
+            return withRows(reader);
+        }
+
+        private static boolean isPlain(Rel.Aggregate aggregate) {
+            return aggregate.groups().isEmpty()
+                    && aggregate.sets().isPlain()
+                    && !aggregate.calls().isEmpty()
+                    && Rels.expressions(aggregate).stream().noneMatch(GroupedQuery::isCorrelated);
+        }
+
+        /// Holds the columns that the reader and the other conditions need.
+        private GroupedQuery withRows(Rel reader) {
+            BitSet read = Slots.union(Slots.of(Rels.expressions(reader)), Slots.of(others));
+            List<Integer> slots = read.stream().boxed().toList();
+            List<SqlType> types = slots.stream().map(rows.types()::get).toList();
+            List<Expr> columns = new ArrayList<>(groups);
+            slots.forEach(slot -> columns.add(new Expr.ColumnRef(slot, rows.types().get(slot))));
+            UnaryOperator<Expr> moved = expr -> Exprs.mapSlots(expr, slots::indexOf);
+            Rel input =
+                    others.isEmpty()
+                            ? matches(types)
+                            : new Rel.Filter(matches(types), moved.apply(Exprs.and(others)));
+            return new GroupedQuery(
+                    new Rel.Project(rows, columns),
+                    keys,
+                    keyTypes,
+                    List.of(),
+                    reader.mapExpressions(moved).withInputs(List.of(input)));
+        }
     }
 }

@@ -64,6 +64,8 @@ public final class Rewriter {
                                 PlannerRule.FILTER_BELOW_SET_OPERATION,
                                 core(CoreRules.FILTER_SET_OP_TRANSPOSE)),
                         when(PlannerRule.TRANSPOSE_FILTERS, new FilterTransposeRule()),
+                        when(PlannerRule.FILTER_INTO_JOIN, new AntiJoinRule()),
+                        when(PlannerRule.MOVE_OUTER_JOINS, new JoinBelowLateralRule()),
                         List.of(new JoinConditionRule(), new MultiJoinRule()),
                         when(PlannerRule.MERGE_PROJECTIONS, core(CoreRules.PROJECT_MERGE)),
                         when(PlannerRule.REMOVE_PROJECTIONS, core(CoreRules.PROJECT_REMOVE)),

@@ -20,7 +20,10 @@ public record AnalyzedColumn(
 
     public static @Nullable AnalyzedColumn of(Object source, TableDescriptor table, int position) {
         TableStatistics known = table.statistics();
-        if (known == null || position < 0 || position >= table.columns().size()) {
+        if (known == null
+                || known.rows() == 0
+                || position < 0
+                || position >= table.columns().size()) {
             return null;
         }
         ColumnDescriptor column = table.columns().get(position);

@@ -30,13 +30,14 @@ public interface Statistics {
         };
     }
 
-    /// For tables that were never analysed.
+    /// For a table that was never analyzed, or was empty then. A queue is often empty, and can
+    /// fill long before its next ANALYZE.
     double ROWS = 1000;
 
     /// What ANALYZE left.
     Statistics ANALYZED =
             table -> {
                 TableStatistics known = table.statistics();
-                return known == null ? ROWS : Math.max(1, known.rows());
+                return known == null || known.rows() == 0 ? ROWS : Math.max(1, known.rows());
             };
 }

@@ -62,6 +62,7 @@ public record ApproximateAppend(RelNode node, List<RelNode> branches) implements
                 new PlanNode.MergeAppend(
                         extended,
                         List.of(new SortKey(columns.size(), SqlType.FLOAT8, false, false)),
+                        Collections.nCopies(extended.size(), PlanNode.MergeAppend.UNRANKED),
                         rows);
         return PlanOutput.of(new PlanNode.Project(merged, builder.compileAll(columns), rows));
     }

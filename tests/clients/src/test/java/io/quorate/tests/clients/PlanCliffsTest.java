@@ -1,0 +1,121 @@
+package io.quorate.tests.clients;
+
+import static io.quorate.tests.clients.Rows.execute;
+import static io.quorate.tests.clients.Rows.query;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Queries that once read a table for each row, or a whole table for a few rows, read a bounded
+/// number of keys. The expected results are PostgreSQL's.
+@ExtendWith(ClusterExtension.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PlanCliffsTest {
+    private static final Pattern KEYS_READ = Pattern.compile("Keys Read: (\\d+)");
+
+    private Connection connection;
+
+    @BeforeAll
+    void createTables(TestCluster cluster) throws SQLException, IOException {
+        connection = cluster.connect(Map.of("currentSchema", "cliffs"));
+        execute(connection, "CREATE SCHEMA cliffs");
+        execute(
+                connection,
+                Files.readString(Path.of("src/test/resources/plan-cliffs.sql")).split(";\n"));
+    }
+
+    @AfterAll
+    void dropTables() throws SQLException {
+        execute(connection, "DROP SCHEMA cliffs CASCADE");
+        connection.close();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> queriesReadABoundedNumberOfKeys() throws IOException {
+        return Files.readAllLines(Path.of("src/test/resources/plan-cliffs.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split(" \\| ", 3))
+                .map(parts ->
+                        DynamicTest.dynamicTest(
+                                parts[2],
+                                () -> {
+                                    assertThat(String.join(" ", query(connection, parts[2])))
+                                            .isEqualTo(parts[1]);
+                                    assertThat(keysRead(parts[2]))
+                                            .as(() -> parts[2])
+                                            .isLessThanOrEqualTo(Long.parseLong(parts[0]));
+                                }));
+    }
+
+    @Test
+    void aLeftJoinWithoutMatchesIsEstimatedAsAnAntiJoin() throws SQLException {
+        assertThat(
+                        query(
+                                        connection,
+                                        "EXPLAIN SELECT s.id FROM sale s LEFT JOIN refund r ON r.sale = s.id WHERE r.sale IS NULL")
+                                .getFirst())
+                .containsPattern("Anti Join .* rows=1[78]\\d{3} ");
+    }
+
+    @Test
+    void aSerializableJoinReadsOnlyTheKeysThatItLooksUp() throws SQLException {
+        execute(connection, "BEGIN ISOLATION LEVEL SERIALIZABLE");
+        try {
+            assertThat(
+                            keysRead(
+                                    "SELECT sum(d.year) FROM generate_series(1, 30000) g JOIN day d ON d.id = g % 365"))
+                    .isGreaterThan(29_000);
+        } finally {
+            execute(connection, "ROLLBACK");
+        }
+    }
+
+    @Test
+    void anOrderedJoinThatSpillsKeepsItsOrder() throws SQLException {
+        String page =
+                "SELECT s.id FROM sale s JOIN generate_series(0, 40000) g ON g = s.day ORDER BY s.id DESC LIMIT 3";
+        execute(connection, "BEGIN", "SET LOCAL work_mem = '64kB'");
+        try {
+            assertThat(String.join("\n", query(connection, "EXPLAIN " + page)))
+                    .contains("Presorted Key");
+            assertThat(query(connection, page)).containsExactly("20000", "19999", "19998");
+            assertThat(keysRead(page)).isGreaterThanOrEqualTo(20_000);
+        } finally {
+            execute(connection, "ROLLBACK");
+        }
+    }
+
+    @Test
+    void explainNamesTheColumnsBehindACommonTable() throws SQLException {
+        assertThat(
+                        query(
+                                connection,
+                                """
+                                EXPLAIN WITH e AS MATERIALIZED (SELECT * FROM task)
+                                SELECT e.id, k.ids FROM e LEFT JOIN (SELECT run, array_agg(id) ids FROM e GROUP BY run) k ON k.run = e.id ORDER BY e.run\
+                                """))
+                .anyMatch(line -> line.endsWith("Sort Key: e.column2"));
+    }
+
+    private long keysRead(String sql) throws SQLException {
+        Matcher found =
+                KEYS_READ.matcher(String.join("\n", query(connection, "EXPLAIN ANALYZE " + sql)));
+        assertThat(found.find()).isTrue();
+        return Long.parseLong(found.group(1));
+    }
+}
