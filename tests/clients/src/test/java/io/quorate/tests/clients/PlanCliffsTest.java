@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -98,6 +99,38 @@ class PlanCliffsTest {
         } finally {
             execute(connection, "ROLLBACK");
         }
+    }
+
+    @Test
+    void rowsThatNoArgumentAsksForRaiseNoError() throws SQLException {
+        execute(
+                connection,
+                "CREATE TABLE label AS SELECT g id, 100 - g n, CASE WHEN g < 100 THEN 'sale' ELSE 'missing' END name FROM generate_series(1, 100) g",
+                "ANALYZE label",
+                "CREATE DOMAIN positive AS int CHECK (VALUE > 0)",
+                "CREATE FUNCTION checked(int) RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN IF $1 = 0 THEN RAISE ''zero''; END IF; RETURN $1; END'");
+        for (String subquery :
+                List.of(
+                        "SELECT n FROM label WHERE id = g AND name::regclass::oid > 0 LIMIT 1",
+                        "SELECT sum(n::positive) n FROM label WHERE id = g",
+                        "SELECT sum(checked(n)) n FROM label WHERE id = g")) {
+            String sql = "SELECT sum(n) FROM generate_series(1, 40) g, LATERAL (%s) l";
+            assertThat(query(connection, sql.formatted(subquery))).containsExactly("3180");
+        }
+    }
+
+    @Test
+    void aSubqueryComputesAVolatileCommonTableOnlyAsFarAsItReads() throws SQLException {
+        execute(connection, "CREATE SEQUENCE drawn");
+        assertThat(
+                        query(
+                                connection,
+                                """
+                                WITH c AS (SELECT g id, nextval('drawn') n FROM generate_series(1, 500) g)
+                                SELECT sum((SELECT n FROM c WHERE id = g LIMIT 1)) FROM generate_series(1, 40) g\
+                                """))
+                .containsExactly("820");
+        assertThat(query(connection, "SELECT last_value FROM drawn")).containsExactly("40");
     }
 
     @Test

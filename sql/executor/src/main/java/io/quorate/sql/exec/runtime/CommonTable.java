@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +73,20 @@ public final class CommonTable implements Frame.Resource {
         last.add(row);
         size++;
         return row;
+    }
+
+    /// Whether computing the remaining rows goes unnoticed: it locks no row, calls no volatile
+    /// function, and ends.
+    boolean mayBeDrained() {
+        return isComplete || (!frame.run().evaluators().callsVolatileFunction() && isPlain(plan));
+    }
+
+    /// Whether a plan has no locks and no recursion, and reads no common table that may hide them.
+    private static boolean isPlain(PlanNode node) {
+        return switch (node) {
+            case PlanNode.LockRows _, PlanNode.Recursive _, PlanNode.CommonScan _ -> false;
+            default -> PhysicalPlan.partsOf(node).stream().allMatch(CommonTable::isPlain);
+        };
     }
 
     private @Nullable Object @Nullable [] compute() {

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the invocations of a correlated subquery that has a [GroupedPlan].
@@ -26,6 +27,11 @@ public final class GroupedRuns implements Frame.Resource {
     public record Matches(List<@Nullable Object[]> rows) {}
 
     private static final long LIST_BYTES = 48;
+
+    /// The SQLSTATE classes of errors that a row's values can cause: besides data exceptions, those
+    /// of domains, of names that are looked up, and of routines.
+    private static final Set<String> VALUE_ERROR_CLASSES =
+            Set.of("0A", "20", "21", "22", "23", "2F", "39", "3D", "3F", "42", "54", "P0");
 
     private final PlanNode single;
     private final GroupedPlan grouped;
@@ -78,7 +84,8 @@ public final class GroupedRuns implements Frame.Resource {
 
     private Operator next(Frame invocation) {
         if (!hasTried
-                && (runs++ >= grouped.worthwhileRuns() || keysRead >= grouped.worthwhileKeys())) {
+                && (runs++ >= grouped.worthwhileRuns() || keysRead >= grouped.worthwhileKeys())
+                && mayDrainOuterTables()) {
             hasTried = true;
             matches = tryCompute();
         }
@@ -94,13 +101,20 @@ public final class GroupedRuns implements Frame.Resource {
         return invocation.operator(grouped.rest());
     }
 
+    /// Whether the WITH queries around the subquery may be read further than single runs read them.
+    private boolean mayDrainOuterTables() {
+        return grouped.outerTables().stream()
+                .map(id -> home.find(new CommonTable.Key(id)))
+                .noneMatch(found -> found instanceof CommonTable table && !table.mayBeDrained());
+    }
+
     /// Returns null if a key cannot be computed. Another condition may protect it in a single run.
     private @Nullable GroupKey keyOf(Frame invocation) {
         try {
             Evaluator[] keys = invocation.evaluators(grouped.keys());
             return new GroupKey(types, Evaluator.all(keys, invocation, Evaluator.NO_ROW));
         } catch (QuorateException failure) {
-            requireDataException(failure);
+            requireErrorOfValues(failure);
             return null;
         }
     }
@@ -132,7 +146,7 @@ public final class GroupedRuns implements Frame.Resource {
                 return all;
             }
         } catch (QuorateException failure) {
-            requireDataException(failure);
+            requireErrorOfValues(failure);
         } finally {
             operator.close();
             frame.close();
@@ -153,8 +167,8 @@ public final class GroupedRuns implements Frame.Resource {
         return account.tryTake(keyBytes + HeapSize.REFERENCE + HeapSize.of(columns));
     }
 
-    private static void requireDataException(QuorateException failure) {
-        if (!failure.code().isDataException()) {
+    private static void requireErrorOfValues(QuorateException failure) {
+        if (!VALUE_ERROR_CLASSES.contains(failure.code().sqlState().substring(0, 2))) {
             throw failure;
         }
     }
