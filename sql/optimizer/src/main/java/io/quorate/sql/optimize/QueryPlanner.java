@@ -235,6 +235,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
                 grouped.calls(),
                 optimize(grouped.rest(), testsExistence).node(),
                 Rels.outerTables(grouped.all()),
+                GroupedQuery.searches(single),
                 Math.round(all.cost().divideBy(once)),
                 Math.max(1, Math.round(all.cost().rows() / 2)));
     }

@@ -87,6 +87,19 @@ class PlanCliffsTest {
     }
 
     @Test
+    void aSerializableSubqueryReadsOnlyTheKeysThatItSearches() throws SQLException {
+        String counts =
+                "SELECT sum(l.n) FROM generate_series(1, 2000) g, LATERAL (SELECT count(*) n FROM subflow WHERE task = g) l";
+        assertThat(keysRead(counts)).isGreaterThan(5_000);
+        execute(connection, "BEGIN ISOLATION LEVEL SERIALIZABLE");
+        try {
+            assertThat(keysRead(counts)).isLessThan(5_000);
+        } finally {
+            execute(connection, "ROLLBACK");
+        }
+    }
+
+    @Test
     void anOrderedJoinThatSpillsKeepsItsOrder() throws SQLException {
         String page =
                 "SELECT s.id FROM sale s JOIN generate_series(0, 40000) g ON g = s.day ORDER BY s.id DESC LIMIT 3";

@@ -39,7 +39,10 @@ public final class GroupedRuns implements Frame.Resource {
     private final SqlType[] types;
     private final Account account;
     private @Nullable Map<GroupKey, List<@Nullable Object[]>> matches;
-    private boolean hasTried;
+
+    /// Whether all further invocations run in the same way.
+    private boolean isDecided;
+
     private long runs;
     private long keysRead;
 
@@ -64,6 +67,8 @@ public final class GroupedRuns implements Frame.Resource {
         this.home = home;
         types = GroupKey.types(grouped.keyTypes());
         account = home.run().workspace().spillable();
+        // SERIALIZABLE would conflict with every writer of the tables.
+        isDecided = grouped.replacesSearch() && home.context().statement().validatesReads();
     }
 
     /// Returns the operator that computes the subquery for the arguments of an invocation.
@@ -83,16 +88,16 @@ public final class GroupedRuns implements Frame.Resource {
     }
 
     private Operator next(Frame invocation) {
-        if (!hasTried
+        if (!isDecided
                 && (runs++ >= grouped.worthwhileRuns() || keysRead >= grouped.worthwhileKeys())
                 && mayDrainOuterTables()) {
-            hasTried = true;
+            isDecided = true;
             matches = tryCompute();
         }
         GroupKey key = matches == null ? null : keyOf(invocation);
         if (matches == null || key == null) {
             Operator operator = invocation.operator(single);
-            return hasTried ? operator : new Counted(operator);
+            return isDecided ? operator : new Counted(operator);
         }
         List<@Nullable Object[]> found = matches.get(key);
         invocation.put(

@@ -51,7 +51,7 @@ public record GroupedQuery(
     }
 
     /// Whether a plan finds rows by its arguments.
-    private static boolean searches(PlanNode plan) {
+    public static boolean searches(PlanNode plan) {
         return switch (plan) {
             case PlanNode.IndexScan scan ->
                     scan.access().operands().anyMatch(operand -> isCorrelated(operand.expr()));
