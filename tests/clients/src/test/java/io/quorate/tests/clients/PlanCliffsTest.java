@@ -127,8 +127,9 @@ class PlanCliffsTest {
                         "SELECT n FROM label WHERE id = g AND name::regclass::oid > 0 LIMIT 1",
                         "SELECT sum(n::positive) n FROM label WHERE id = g",
                         "SELECT sum(checked(n)) n FROM label WHERE id = g")) {
-            String sql = "SELECT sum(n) FROM generate_series(1, 40) g, LATERAL (%s) l";
-            assertThat(query(connection, sql.formatted(subquery))).containsExactly("3180");
+            String sql =
+                    "SELECT sum(n) FROM generate_series(1, 40) g, LATERAL (" + subquery + ") l";
+            assertThat(query(connection, sql)).containsExactly("3180");
         }
     }
 

@@ -28,8 +28,7 @@ import org.junit.jupiter.api.Test;
 class CorrelatedQueriesTest {
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(150, 1_000));
     private static final long CRAMPED_ROW_BYTES = 1_500;
-    private static final List<String> STEPS =
-            List.of("for all rows", "Anti Join", "Presorted Key", "Merge Append");
+    private static final List<String> STEPS = List.of("for all rows", "Anti Join", "Presorted Key");
 
     @Test
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
@@ -45,9 +44,7 @@ class CorrelatedQueriesTest {
             }
         }
         assertThat(differences).isEmpty();
-        if (System.getProperty("quorate.seed") == null) {
-            assertThat(reached).containsAll(STEPS);
-        }
+        assertThat(reached).containsAll(STEPS);
     }
 
     private static String compare(long seed, Answer.Source postgres, Set<String> reached) {

@@ -31,9 +31,11 @@ final class BranchRanks {
         List<List<TableTree.Step>> paths = new ArrayList<>();
         for (RelNode branch : branches) {
             Column first = new Column(Nodes.logical(branch), order.getFirst().slot()).copied();
-            if (first == null
-                    || !(first.node() instanceof LogicalScan scan)
-                    || !(scan.read().scan().partition() instanceof Rel.PartitionOf partition)) {
+            if (first == null || !(first.node() instanceof LogicalScan scan)) {
+                return unranked;
+            }
+            Rel.PartitionOf partition = scan.read().scan().partition();
+            if (partition == null) {
                 return unranked;
             }
             scans.add(scan);
