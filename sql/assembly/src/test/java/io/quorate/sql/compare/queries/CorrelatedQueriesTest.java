@@ -28,15 +28,19 @@ import org.junit.jupiter.api.Test;
 class CorrelatedQueriesTest {
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(150, 1_000));
     private static final long CRAMPED_ROW_BYTES = 1_500;
-    private static final List<String> STEPS = List.of("for all rows", "Anti Join", "Presorted Key");
+    private static final String MERGE = "Merge Append";
+    private static final List<String> STEPS =
+            List.of("for all rows", "Anti Join", "Presorted Key", MERGE);
 
     @Test
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
         StringBuilder differences = new StringBuilder();
         Set<String> reached = new TreeSet<>();
+        int seeds = 0;
         try (PostgresServer server = PostgresServer.start();
                 Answer.Source postgres = server.connect()) {
             for (long seed : Seeds.from(3, 3, 100)) {
+                seeds++;
                 String ofSeed = compare(seed, postgres, reached);
                 if (!ofSeed.isEmpty()) {
                     differences.append("-Dquorate.seed=%d: %s%n".formatted(seed, ofSeed));
@@ -44,7 +48,13 @@ class CorrelatedQueriesTest {
             }
         }
         assertThat(differences).isEmpty();
-        assertThat(reached).containsAll(STEPS);
+        // Two seeds in a row may have no partitions to merge.
+        boolean hasPartitions = seeds > 2;
+        assertThat(reached)
+                .containsAll(
+                        STEPS.stream()
+                                .filter(step -> hasPartitions || !step.equals(MERGE))
+                                .toList());
     }
 
     private static String compare(long seed, Answer.Source postgres, Set<String> reached) {
