@@ -28,5 +28,8 @@ INSERT INTO event SELECT g / 500, g, CASE WHEN g < 4000 THEN 1 ELSE 2 END FROM g
 INSERT INTO event VALUES (-1, 9000, 1), (10, 9001, 2);
 CREATE TABLE queue (id int PRIMARY KEY, run_at int, args text);
 CREATE INDEX ON queue (run_at);
-ANALYZE customer, day, sale, refund, job, paused, task, subflow, event, queue;
+CREATE TABLE backlog (LIKE queue INCLUDING ALL);
+INSERT INTO backlog VALUES (1, 1, '1'), (2, 2, '2');
+ANALYZE customer, day, sale, refund, job, paused, task, subflow, event, queue, backlog;
+INSERT INTO backlog SELECT g, g, g FROM generate_series(3, 480) g;
 INSERT INTO queue SELECT g, g, g FROM generate_series(1, 480) g;

@@ -148,6 +148,16 @@ class PlanCliffsTest {
     }
 
     @Test
+    void groupingSetsComputeAnArgumentOnceForEachRow() throws SQLException {
+        execute(connection, "CREATE SEQUENCE summed");
+        assertThat(
+                        query(
+                                connection,
+                                "SELECT sum(nextval('summed')) FROM generate_series(1, 4) g GROUP BY ROLLUP (g / 3, g) ORDER BY g / 3, g"))
+                .containsExactly("1", "2", "3", "3", "4", "7", "10");
+    }
+
+    @Test
     void explainNamesTheColumnsBehindACommonTable() throws SQLException {
         assertThat(
                         query(

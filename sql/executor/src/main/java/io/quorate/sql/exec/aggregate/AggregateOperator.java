@@ -59,9 +59,11 @@ public final class AggregateOperator implements Operator {
         Account parts = frame.run().workspace().spillable();
         files = parts;
         List<GroupTable> all = new ArrayList<>();
+        CallInput[] inputs = CallInput.allOf(node, frame);
         for (List<Integer> set : node.sets().sets()) {
-            all.add(new GroupTable(node, set, 0, parts, frame));
+            all.add(new GroupTable(node, set, 0, inputs, parts, frame));
         }
+        SetTables several = all.size() > 1 ? new SetTables(all, inputs) : null;
         tables.addAll(all);
         @Nullable Object[] values = new Object[groups.length];
         input.reuseRows();
@@ -73,8 +75,10 @@ public final class AggregateOperator implements Operator {
                 for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
                     Cancellation.step();
                     Evaluator.all(groups, frame, row, values);
-                    for (int set = 0; set < all.size(); set++) {
-                        all.get(set).add(values, row);
+                    if (several == null) {
+                        all.getFirst().add(values, row);
+                    } else {
+                        several.add(values, row);
                     }
                 }
             }

@@ -13,6 +13,8 @@ final class CallInput {
     private final @Nullable Object[] values;
     private final @Nullable Evaluator filter;
     private final Frame frame;
+    private boolean isShared;
+    private boolean takesShared;
 
     CallInput(PlanNode.GroupedCall grouped, Frame frame) {
         this.grouped = grouped;
@@ -26,13 +28,31 @@ final class CallInput {
         return grouped;
     }
 
+    /// Returns the inputs of a node's calls.
+    static CallInput[] allOf(PlanNode.Aggregate node, Frame frame) {
+        return node.calls().stream()
+                .map(call -> new CallInput(call, frame))
+                .toArray(CallInput[]::new);
+    }
+
+    /// Evaluates the filter and the arguments once for all grouping sets. Once this has been called, it
+    /// has to be called for each row.
+    void share(@Nullable Object[] row) {
+        isShared = false;
+        takesShared = takes(row);
+        if (takesShared) {
+            arguments(row);
+        }
+        isShared = true;
+    }
+
     boolean takes(@Nullable Object[] row) {
-        return filter == null || filter.holds(frame, row);
+        return isShared ? takesShared : filter == null || filter.holds(frame, row);
     }
 
     /// Valid until the next call.
     @Nullable Object[] arguments(@Nullable Object[] row) {
-        return Evaluator.all(arguments, frame, row, values);
+        return isShared ? values : Evaluator.all(arguments, frame, row, values);
     }
 
     Accumulator newAccumulator() {

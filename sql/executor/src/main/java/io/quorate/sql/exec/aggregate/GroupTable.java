@@ -44,6 +44,17 @@ final class GroupTable {
     /// @param level how often the rows were parted
     /// @param files for the rows of other groups
     GroupTable(PlanNode.Aggregate node, List<Integer> set, int level, Account files, Frame frame) {
+        this(node, set, level, CallInput.allOf(node, frame), files, frame);
+    }
+
+    GroupTable(
+            PlanNode.Aggregate node,
+            List<Integer> set,
+            int level,
+            CallInput[] inputs,
+            Account files,
+            Frame frame) {
+        this.inputs = inputs;
         this.node = node;
         this.set = set;
         this.level = level;
@@ -54,11 +65,11 @@ final class GroupTable {
         }
         this.memory = frame.run().workspace().spillable();
         int count = node.calls().size();
-        inputs = new CallInput[count];
+
         gathered = new GatheredCall[count];
         boolean keeps = false;
         for (int i = 0; i < count; i++) {
-            inputs[i] = new CallInput(node.calls().get(i), frame);
+
             gathered[i] = GatheredCall.of(inputs[i], frame);
             SqlType type = node.calls().get(i).call().type();
             keeps |= type.lengthBytes() < 0;
@@ -81,10 +92,11 @@ final class GroupTable {
         return level;
     }
 
-    void add(@Nullable Object[] values, @Nullable Object[] row) {
+    /// Adds a row to its group. Returns the group's number, or -1 if the row went to disk.
+    int add(@Nullable Object[] values, @Nullable Object[] row) {
         if (set.isEmpty() && level == 0) {
             addTo(0, row);
-            return;
+            return 0;
         }
         @Nullable Object[] own = ofSet(values);
         int hash = GroupKey.hash(types, own);
@@ -94,11 +106,12 @@ final class GroupTable {
                 Partitions parts = others == null ? new Partitions(files, level) : others;
                 others = parts;
                 parts.add(hash, RowArrays.joined(row, values));
-                return;
+                return -1;
             }
             group = newGroup(hash, own);
         }
         addTo(group, row);
+        return group;
     }
 
     /// For the only group, of aggregates without arguments.
@@ -112,7 +125,7 @@ final class GroupTable {
         }
     }
 
-    private void addTo(int group, @Nullable Object[] row) {
+    void addTo(int group, @Nullable Object[] row) {
         for (int i = 0; i < inputs.length; i++) {
             CallInput call = inputs[i];
             if (!call.takes(row)) {
@@ -174,7 +187,9 @@ final class GroupTable {
             return values;
         }
         @Nullable Object[] own = new Object[values.length];
-        set.forEach(position -> own[position] = values[position]);
+        for (int position : set) {
+            own[position] = values[position];
+        }
         return own;
     }
 

@@ -37,7 +37,7 @@ record PushedTopN(Sort node, SortSpec spec, SeqScan scan) implements PhysicalOpe
         double kept = matching * spec.fractionRead(matching);
         double sent = Math.min(matching, kept * GroupCount.requests(scan.tableRows()));
         int columns = scan.scan().read().columns().cardinality();
-        return CostModel.pushedScan(scan.tableRows(), matching - sent, sent, columns)
+        return CostModel.pushedScan(scan.chargedRows(), matching - sent, sent, columns)
                 .plus(scan.surcharge(scan.tableRows()))
                 .plus(CostModel.topN(sent, kept));
     }

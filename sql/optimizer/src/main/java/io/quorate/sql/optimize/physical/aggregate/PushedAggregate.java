@@ -35,7 +35,7 @@ public record PushedAggregate(RelNode node, Rel.Aggregate aggregate, SeqScan sca
         double sent = GroupCount.inParts(Metadata.rows(node), matching, scan.tableRows());
         // Partial results take the place of the columns that they are computed from.
         int columns = Math.min(Nodes.width(node), scan.scan().read().columns().cardinality());
-        return CostModel.pushedScan(scan.tableRows(), matching - sent, sent, columns)
+        return CostModel.pushedScan(scan.chargedRows(), matching - sent, sent, columns)
                 .plus(scan.surcharge(scan.tableRows()))
                 .plus(HashAggregate.cost(aggregate, sent));
     }

@@ -17,6 +17,7 @@ import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
@@ -57,12 +58,19 @@ public record SeqScan(LogicalScan scan, int pushed, boolean isDisabled)
         boolean clustered =
                 scan.read().paths().stream()
                         .anyMatch(path -> path.isClustered() && path.isConstrained());
-        double read = clustered ? tableRows() : tableRows() * fraction;
+        double read = clustered ? chargedRows() : chargedRows() * fraction;
         return CostModel.tableScan(
                         read,
                         sentRows() * fraction,
                         pushed < 0 ? Nodes.width(scan) : sentColumns().cardinality())
                 .plus(surcharge(read));
+    }
+
+    /// Returns the rows that a scan is charged for. A small table can grow manyfold before its next
+    /// ANALYZE, so beside a secondary index it costs as much as one without statistics.
+    public double chargedRows() {
+        boolean hasIndex = scan.read().paths().stream().anyMatch(path -> !path.isClustered());
+        return hasIndex ? Math.max(tableRows(), Statistics.ROWS) : tableRows();
     }
 
     /// What it costs besides reading and sending rows.
@@ -77,7 +85,7 @@ public record SeqScan(LogicalScan scan, int pushed, boolean isDisabled)
                         && sentColumns().stream()
                                 .mapToObj(Nodes.types(scan)::get)
                                 .allMatch(Distribution::isPortable)
-                ? CostModel.tableScan(tableRows(), 0, 0).plus(surcharge(tableRows()))
+                ? CostModel.tableScan(chargedRows(), 0, 0).plus(surcharge(tableRows()))
                 : null;
     }
 
