@@ -388,10 +388,10 @@
       <activation><os><name>linux</name></os></activation>
       <properties><test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages></properties>
     </profile>
-    <!-- The data generator of a benchmark; nothing else needs it. -->
+    <!-- The data generators of benchmarks; nothing else needs them. -->
     <profile>
       <id>bench</id>
-      <modules><module>bench/tpch</module></modules>
+      <modules><module>bench/tpch</module><module>bench/tpcds</module></modules>
     </profile>
     <!-- Shading is slow, so the default build leaves it out. -->
     <profile>

@@ -24,6 +24,14 @@ HERE = pathlib.Path(__file__).parent
 NO_TIMEOUT = 0
 
 
+class QueryFailed(SystemExit):
+    """Ends the script, unless the caller compares errors."""
+
+    def __init__(self, port, printed, text):
+        super().__init__(f"port {port}: {printed}\n{text}")
+        self.first_line = printed.partition("\n")[0]
+
+
 def ask(port, text, timeout):
     """What psql prints, or None if the query took longer than it may; fails if the query does."""
     done = subprocess.run(
@@ -33,7 +41,7 @@ def ask(port, text, timeout):
         return done.stdout
     if "statement timeout" in done.stderr:
         return None
-    sys.exit(f"port {port}: {done.stderr}\n{text}")
+    raise QueryFailed(port, done.stderr, text)
 
 
 def run(port, query, timeout):
@@ -147,4 +155,5 @@ def main():
                   + ", ".join(f"{kind} {planned:,.0f} for {actual:,.0f}" for _, kind, planned, actual in found[:5]))
 
 
-main()
+if __name__ == "__main__":
+    main()
