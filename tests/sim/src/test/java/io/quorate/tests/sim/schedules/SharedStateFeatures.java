@@ -60,7 +60,7 @@ final class SharedStateFeatures {
         g.schema.probes().add(read);
         g.rule("query", read);
         g.rule(
-                "edit",
+                "alteration",
                 "PERFORM lo_lseek(d, 0, 2);PERFORM lowrite(d, ''{amount}'')",
                 "PERFORM lowrite(d, loread(d, {old}))",
                 "PERFORM lo_truncate(d, {old})");
@@ -68,7 +68,7 @@ final class SharedStateFeatures {
                 "write",
                 "SELECT 1 FROM lo_put(1, {old}, '{amount}')",
                 "SELECT 1 FROM lo_put(1, length(lo_get(1)), '{amount}')",
-                "DO 'DECLARE d int := lo_open(1, 393216);BEGIN {edit};PERFORM lo_close(d);END'");
+                "DO 'DECLARE d int := lo_open(1, 393216);BEGIN {alteration};PERFORM lo_close(d);END'");
         g.rule(
                 "opening",
                 "SELECT lo_lseek(lo_open(1, 393216), 0, 2); SELECT lowrite(0, '{amount}')");
