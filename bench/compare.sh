@@ -8,7 +8,7 @@
 # checkout. The candidate is this checkout by default.
 #
 #   KINDS="hot_row short"   workloads or their groups, by default `short` (the files in bench/compare/short),
-#                           `statements` (an application's reads and writes) and `work` (the files in bench/application/work).
+#                           `statements` (an application's reads and writes), `work` and `wide` (the files in bench/application/work).
 #                           The group `spread` (the files in bench/compare/spread) has leaders on several nodes
 #   RUN_SECONDS             for loading, warming up and measuring; by default 30, and 90 a workload, at most 570
 #   DELAY_MS=0              adds this to each round trip between nodes; elapsed time then decides instead of CPU time

@@ -52,7 +52,8 @@ interface Task {
             all.add(new Statements(application, true, mode));
         }
         for (WorkKind kind : WorkKind.read(Path.of("bench/application/work"), List.of(), 5)) {
-            all.add(new OfFile(kind, "work", Math.ceilDiv(kind.repeats(), 5), threads));
+            String group = kind.name().startsWith("wide_") ? "wide" : "work";
+            all.add(new OfFile(kind, group, Math.ceilDiv(kind.repeats(), 5), threads));
         }
         if (names.isEmpty()) {
             return all;

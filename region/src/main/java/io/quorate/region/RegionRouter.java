@@ -16,6 +16,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
 import io.quorate.common.trace.Step;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.admission.WriteAdmission;
 import io.quorate.region.admission.WriteCost;
 import io.quorate.region.api.KeyError;
@@ -35,7 +36,9 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.codec.CommitNotice;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.region.internal.KnownRoutes;
+import io.quorate.region.internal.LargeReplies;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.region.internal.RegionCaller;
@@ -90,6 +93,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
     private final Env env;
     private final @Nullable LocalRegions local;
     private final RouteCache cache = new RouteCache();
+    private final LargeReplies largeReplies = new LargeReplies();
     private final RegionFinder finder;
     private final Supplier<List<NodeId>> nodes;
     private final @Nullable PreSplitter preSplitter;
@@ -324,7 +328,8 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
     }
 
     @Override
-    public void splitAhead(ByteSlice key) {
+    public void splitAhead(ByteSlice at) {
+        ByteSlice key = AttachedKeys.ownerOf(at);
         if (preSplitter != null) {
             RegionLeaders leaders = new RegionLeaders(env, this);
             try {
@@ -511,6 +516,9 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         private boolean bringsData;
         private boolean commitsAtOnce;
 
+        /// Whether a region has declined the read, which then waits for a permit.
+        private boolean isReplyLarge;
+
         /// Null until a region is found.
         private @Nullable RegionRequest lastSent;
 
@@ -594,7 +602,25 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                 return new Next.TryLater();
             }
             NodeId target = target(route);
-            return judge(route, target, call(target, route));
+            RegionCall call = callFor(route);
+            if (!LargeReplies.concerns(call.request())) {
+                return judge(route, target, call(target, call));
+            }
+            if (largeReplies.tryAcquire(isReplyLarge)) {
+                try {
+                    return judge(route, target, call(target, call));
+                } finally {
+                    largeReplies.release();
+                }
+            }
+            if (isReplyLarge) {
+                backoff.restartTimeout();
+                return new Next.TryLater();
+            }
+            boolean mayDecline =
+                    target.equals(env.node()) || ClusterFeature.LARGE_REPLY_LIMIT.isActive(env);
+            return judge(
+                    route, target, call(target, mayDecline ? call.decliningLargeReply() : call));
         }
 
         private Next judge(RegionLocation route, NodeId target, CallResult<RegionReply> result) {
@@ -680,8 +706,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
             return call;
         }
 
-        private CallResult<RegionReply> call(NodeId target, RegionLocation route) {
-            RegionCall call = callFor(route);
+        private CallResult<RegionReply> call(NodeId target, RegionCall call) {
             RegionRequest toSend = call.request();
             long tryNanos = Math.min(backoff.leftNanos(), TRY_NANOS);
             if (local != null && target.equals(env.node())) {
@@ -762,6 +787,10 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                 case RegionError.RegionNotFound _ -> {
                     why = target + " has no replica of " + region;
                     yield elsewhere(route, target, null);
+                }
+                case RegionError.ServerBusy busy when busy.equals(LargeReplies.DECLINED) -> {
+                    isReplyLarge = true;
+                    yield new Next.TryAtOnce();
                 }
                 case RegionError.ServerBusy busy -> {
                     why = target + " is busy: " + busy.why();

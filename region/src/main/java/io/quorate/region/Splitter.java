@@ -18,6 +18,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.split.ScatterTargets;
@@ -181,7 +182,10 @@ final class Splitter {
             if (key != null
                     && !groups.regionPlacement().isColocated(new KeySpan(key, key.successor()))
                     && groups.wouldSpread(region.id().group())) {
-                hot.put(region, key);
+                ByteSlice owner = AttachedKeys.ownerOf(key);
+                if (owner.compareTo(region.range().start()) > 0) {
+                    hot.put(region, owner);
+                }
             }
         }
         hot.forEach((region, key) -> split(region, List.of(key), "load"));

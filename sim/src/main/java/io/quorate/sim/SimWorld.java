@@ -80,6 +80,13 @@ public final class SimWorld implements AutoCloseable {
         }
     }
 
+    /// With every other seed, makes the nodes give even short values keys of their own.
+    public void varyLongValues() {
+        if (seed % 2 == 1) {
+            decline(Shortcut.INLINE_VALUES);
+        }
+    }
+
     /// Makes the nodes always decline a shortcut.
     public void decline(Shortcut shortcut) {
         declined.add(shortcut);

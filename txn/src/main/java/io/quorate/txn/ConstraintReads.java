@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.Snapshots.Snapshot;
 import io.quorate.txn.api.Isolation;
@@ -112,7 +113,13 @@ record ConstraintReads(
 
             @Override
             public @Nullable ByteSlice get() {
-                return position < parts.buffer().mark() ? parts.buffer().keyAt(position++) : null;
+                while (position < parts.buffer().mark()) {
+                    ByteSlice key = parts.buffer().keyAt(position++);
+                    if (!AttachedKeys.isAttached(key)) {
+                        return key;
+                    }
+                }
+                return null;
             }
         };
     }

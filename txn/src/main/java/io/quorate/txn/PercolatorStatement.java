@@ -23,6 +23,7 @@ import io.quorate.txn.internal.TxnStatement;
 import io.quorate.txn.lock.Conflicts;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -215,6 +216,16 @@ final class PercolatorStatement implements TxnStatement {
     public @Nullable ByteSlice get(ByteSlice key) {
         visible.markRead(key);
         return reads.get(key);
+    }
+
+    @Override
+    public List<@Nullable ByteSlice> getAttached(List<ByteSlice> keys) {
+        return new AttachedReads(parts, view).get(keys);
+    }
+
+    @Override
+    public void scanWithAttached(KeyRange range, BiConsumer<ByteSlice, ByteSlice> action) {
+        new AttachedReads(parts, view).scan(range, action);
     }
 
     @Override

@@ -380,6 +380,11 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public boolean hasAttachedKeys() {
+        return true;
+    }
+
+    @Override
     public boolean hasTouched(KeyRange range) {
         return buffer.hasWritesIn(range) || locks.mayHaveIn(range);
     }

@@ -1,6 +1,7 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.IndexCopy;
@@ -121,12 +122,14 @@ final class Snapshots {
 
     /// The node's copy of the key's index, if that is of a reference table and equals the snapshot.
     @Nullable IndexCopy copyOf(ByteSlice key, Timestamp snapshot) {
-        return readsCopies ? services.copies().find(key, snapshot) : null;
+        return readsCopies && !AttachedKeys.isAttached(key)
+                ? services.copies().find(key, snapshot)
+                : null;
     }
 
-    /// Counts a key that was read without a reader.
-    void countKeyRead() {
-        keysRead.increment();
+    /// Counts keys that were read without a reader.
+    void countKeysRead(int count) {
+        keysRead.add(count);
     }
 
     long keysRead() {

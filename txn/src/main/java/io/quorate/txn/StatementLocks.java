@@ -448,7 +448,7 @@ final class StatementLocks {
                                 parts.services().oracle().lastSeen())
                         : read;
         ByteSlice value = locks.takeNewest(key, new HeldLock(mode, least));
-        parts.snapshots().countKeyRead();
+        parts.snapshots().countKeysRead(1);
         if (value == null) {
             // The reply does not tell when the row was deleted.
             parts.snapshots().markAheadOfOracle();

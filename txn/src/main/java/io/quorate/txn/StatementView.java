@@ -44,6 +44,9 @@ final class StatementView {
     /// Whether the statement reads at the last timestamp that this node has seen, instead of drawing one.
     private boolean acceptsRecent;
 
+    /// A lower bound on the time of the first view that the statement has left; null if it has left none.
+    private @Nullable Timestamp earliest;
+
     /// The newest version of one key. It has no timestamp, and so needs no hold on garbage collection.
     ///
     /// @param value null if the key has none
@@ -112,6 +115,9 @@ final class StatementView {
                 choose(start);
             }
         } else if (isPerStatement) {
+            if (earliest == null && isUsed) {
+                earliest = timestampIfChosen();
+            }
             snapshot = null;
             newest = null;
         }
@@ -170,6 +176,11 @@ final class StatementView {
         return snapshot().timestamp();
     }
 
+    /// Returns a timestamp that no version which the statement has read was replaced before.
+    Timestamp earliestTimestamp() {
+        return earliest == null ? timestamp() : Timestamp.min(earliest, timestamp());
+    }
+
     /// The timestamp of the statement's snapshot; null if it has none. Draws none.
     @Nullable Timestamp timestampIfChosen() {
         return snapshot == null ? null : snapshot.timestamp();
@@ -226,12 +237,13 @@ final class StatementView {
         IndexCopy copy = snapshots.copyOf(key, seen);
         List<@Nullable ByteSlice> found =
                 copy == null
-                        ? SnapshotReader.newest(services.calls(), key, seen)
+                        ? SnapshotReader.newest(services.calls(), List.of(key), seen)
                         : Collections.<@Nullable ByteSlice>singletonList(copy.get(key));
         if (found == null) {
             return false;
         }
-        snapshots.countKeyRead();
+        snapshots.countKeysRead(1);
+        earliest = seen;
         showNewest(key, found.getFirst());
         return true;
     }
@@ -242,6 +254,11 @@ final class StatementView {
         newest = new Newest(key, value);
         snapshots.noteNewestRead();
         snapshots.markAheadOfOracle();
+    }
+
+    /// Whether the view is the newest version of one key.
+    boolean isNewest() {
+        return snapshot == null && newest != null;
     }
 
     /// Whether the view is the newest version of this key, and that is a row.

@@ -75,7 +75,7 @@ public final class Transactions implements InternalTransactionManager {
                         env,
                         key -> {
                             List<@Nullable ByteSlice> newest =
-                                    SnapshotReader.newest(calls, key, oracle.lastSeen());
+                                    SnapshotReader.newest(calls, List.of(key), oracle.lastSeen());
                             return newest != null && newest.getFirst() != null;
                         });
         loader = new RegionLoader(env, regions, oracle);

@@ -33,5 +33,8 @@ public enum Shortcut {
     COMMIT_NOTICE,
     /// A commit does not read the version that it replaces if the key is new. Where this is declined,
     /// the commit checks that the key has no value.
-    KNOWN_PREDECESSOR
+    KNOWN_PREDECESSOR,
+    /// A value of a few kilobytes stays in its row. Where this is declined, one of a few bytes gets
+    /// keys of its own.
+    INLINE_VALUES
 }

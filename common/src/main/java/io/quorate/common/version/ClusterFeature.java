@@ -1,6 +1,5 @@
 package io.quorate.common.version;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -28,6 +27,8 @@ public enum ClusterFeature {
     BLOCK_COUNTS(7, "a call whose handler counts the blocks that it reads"),
     STORED_COLLECTION(
             7, "a record of garbage collection's safe point, running time or dropped rows"),
+    LONG_VALUES(7, "a long value with keys of its own"),
+    LARGE_REPLY_LIMIT(7, "a read that declines a large reply"),
     ;
 
     private final int since;

@@ -1,6 +1,7 @@
 package io.quorate.region.api;
 
 import io.quorate.common.bytes.ByteSlice;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What an upper layer can have done with rows at the leader of their region, so that the rows need not
@@ -39,6 +40,10 @@ public interface RowPrograms {
     interface Run {
         /// Whether [#take] looks at keys; otherwise it is given empty ones, which are cheaper.
         boolean readsKeys();
+
+        /// Gives the run a way to read the keys that are attached to its rows, before the first row and
+        /// until [#result] returns. The function returns null for a key that it cannot read.
+        default void readAttachedWith(Function<ByteSlice, @Nullable ByteSlice> reader) {}
 
         /// Takes the next row in the order of keys. False where no further one is wanted.
         boolean take(ByteSlice key, ByteSlice value);

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param renewsWait the wait of a [RegionRequest.PessimisticLock] begins again if the row has passed to another waiter
 ///     meanwhile, up to [#RENEWED_WAIT_MILLIS_MAX] in all
 /// @param newKeys the [new keys][NewKeys] of a [Prewrite]; null if it has none
+/// @param declinesLargeReply a read has no permit for a [large reply][LargeReplies]
 public record RegionCall(
         RegionRequest request,
         boolean readsNewest,
@@ -28,21 +29,22 @@ public record RegionCall(
         @Added(1) boolean readsReceipt,
         @Added(2) boolean skipsLocked,
         @Added(3) boolean renewsWait,
-        @Added(4) @Nullable ByteSlice newKeys) {
+        @Added(4) @Nullable ByteSlice newKeys,
+        @Added(5) boolean declinesLargeReply) {
     /// Within the timeout of any call and a lock's time to live, so neither has to allow for it.
     public static final long RENEWED_WAIT_MILLIS_MAX = 200;
 
     public RegionCall(RegionRequest request, boolean readsNewest, boolean drawsTimestamp) {
-        this(request, readsNewest, drawsTimestamp, false, false, false, null);
+        this(request, readsNewest, drawsTimestamp, false, false, false, null, false);
     }
 
     public static RegionCall receipt(RegionRequest.Get get) {
-        return new RegionCall(get, false, false, true, false, false, null);
+        return new RegionCall(get, false, false, true, false, false, null, false);
     }
 
     public static RegionCall lock(
             RegionRequest.PessimisticLock lock, boolean skipsLocked, boolean renewsWait) {
-        return new RegionCall(lock, false, false, false, skipsLocked, renewsWait, null);
+        return new RegionCall(lock, false, false, false, skipsLocked, renewsWait, null, false);
     }
 
     public static RegionCall of(RegionRequest request) {
@@ -59,7 +61,7 @@ public record RegionCall(
 
     public static RegionCall prewrite(
             Prewrite prewrite, boolean drawsTimestamp, @Nullable ByteSlice newKeys) {
-        return new RegionCall(prewrite, false, drawsTimestamp, false, false, false, newKeys);
+        return new RegionCall(prewrite, false, drawsTimestamp, false, false, false, newKeys, false);
     }
 
     /// The call as it would be if the prewrite's coordinator had drawn the timestamp.
@@ -73,7 +75,27 @@ public record RegionCall(
 
     /// A copy that keeps the added fields.
     RegionCall with(RegionRequest other, boolean newest, boolean draws) {
-        return new RegionCall(other, newest, draws, readsReceipt, skipsLocked, renewsWait, newKeys);
+        return new RegionCall(
+                other,
+                newest,
+                draws,
+                readsReceipt,
+                skipsLocked,
+                renewsWait,
+                newKeys,
+                declinesLargeReply);
+    }
+
+    public RegionCall decliningLargeReply() {
+        return new RegionCall(
+                request,
+                readsNewest,
+                drawsTimestamp,
+                readsReceipt,
+                skipsLocked,
+                renewsWait,
+                newKeys,
+                true);
     }
 
     static Prewrite withForUpdate(Prewrite request, Timestamp forUpdate) {

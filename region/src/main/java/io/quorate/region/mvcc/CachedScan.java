@@ -12,6 +12,7 @@ import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.CachedSpans;
 import io.quorate.region.cache.SpanRow;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.region.skip.SkippingSnapshot;
 import java.util.ArrayList;
@@ -118,6 +119,9 @@ public final class CachedScan {
         for (int i = 0; i < to - from; i++) {
             SpanRow row = heads[reverse ? to - 1 - i : from + i];
             ByteSlice key = row.key();
+            if (AttachedKeys.isAttached(key)) {
+                continue;
+            }
             MvccReader.Seen seen = KeyHead.decode(row.head()).seenBy(key, view);
             if (seen == null) {
                 seen = older.look(key, view);
@@ -200,9 +204,11 @@ public final class CachedScan {
         int dead = 0;
         try (Cursor changes = VersionSnapshot.of(now).newestChanges(gap, TOMBSTONES_MAX)) {
             for (changes.seekToFirst(); changes.valid(); changes.next()) {
-                KeyHead head = new KeyHead(null, changes.value(), null);
-                heads.put(changes.key(), head);
-                dead += head.hasRow() ? 0 : 1;
+                ByteSlice key = changes.key();
+                boolean isAttached = AttachedKeys.isAttached(key);
+                KeyHead head = isAttached ? KeyHead.NONE : new KeyHead(null, changes.value(), null);
+                heads.put(key, head);
+                dead += isAttached || head.hasRow() ? 0 : 1;
                 if (dead > DEAD_KEYS_MAX + heads.size() - dead
                         || heads.size() > CachedSpans.ROWS_MAX) {
                     return false;

@@ -272,6 +272,16 @@ public final class MvccReader implements AutoCloseable {
         return seen;
     }
 
+    /// Returns the value of an [attached key][AttachedKeys] whose owner is visible at `read`; null if
+    /// there is none. The key's lock blocks nothing, since all its versions have the same content.
+    public @Nullable ByteSlice attachedValue(ByteSlice key, Timestamp read) {
+        ByteSlice value = valueAt(key, read);
+        LockRecord lock = value == null ? lock(key) : null;
+        return lock != null && lock.hidesVersionFrom(read)
+                ? snapshot.value(key, WriteRecord.committing(lock))
+                : value;
+    }
+
     /// The value visible at `read`, locks aside.
     public @Nullable ByteSlice valueAt(ByteSlice key, Timestamp read) {
         return snapshot.value(key, changeAt(key, read, read));

@@ -8,6 +8,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.region.skip.SkippingCursor;
 import io.quorate.region.skip.SkippingSnapshot;
 import java.util.ArrayList;
@@ -113,7 +114,8 @@ final class OverlaidScan {
                 LockRecord lock = LockRecord.decode(locks.value());
                 if (view.isBlockedBy(locks.key(), lock)) {
                     locked.add(new Place(locks.key(), null, lock.info(locks.key())));
-                } else if (view.seesThrough(locks.key(), lock)) {
+                } else if (view.seesThrough(locks.key(), lock)
+                        && !AttachedKeys.isAttached(locks.key())) {
                     locked.add(
                             new Place(
                                     locks.key(),

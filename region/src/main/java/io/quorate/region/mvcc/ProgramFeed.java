@@ -8,6 +8,7 @@ import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.RowPrograms.Recall;
 import io.quorate.region.cache.CachedRange;
 import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.region.skip.SkippingSnapshot;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -129,7 +130,10 @@ public final class ProgramFeed {
         if (memo == null) {
             return null;
         }
-        List<ByteSlice> stale = cached.staleKeys(part);
+        List<ByteSlice> stale =
+                cached.staleKeys(part).stream()
+                        .filter(key -> !AttachedKeys.isAttached(key))
+                        .toList();
         boolean isWhole = part.equals(cached.range());
         int work = 1 + cached.rows() / RECALLED_PER_KEY;
         if (isWhole && stale.isEmpty()) {

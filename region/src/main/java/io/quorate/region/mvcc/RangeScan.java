@@ -8,6 +8,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.region.layout.KeyRecords;
 import io.quorate.region.layout.NewestSection;
 import io.quorate.region.skip.SkippingCursor;
@@ -265,27 +266,31 @@ public final class RangeScan implements AutoCloseable {
         decidedKeys.removeFirst();
         newestOfKey = Timestamp.ZERO;
         ByteSlice stored = writes.valid() && key.equals(writes.key()) ? visitVersions(key) : null;
-        ByteSlice locks = snapshot.engine().get(Family.LOCK, key);
+        ByteSlice locks =
+                AttachedKeys.isAttached(key) ? null : snapshot.engine().get(Family.LOCK, key);
         LockRecord lock = locks == null ? null : LockRecord.decode(locks);
         return lock != null && view.seesThrough(key, lock)
                 ? snapshot.engine().value(key, WriteRecord.committing(lock))
                 : stored;
     }
 
-    /// The value of the key on which the cursor stands, or null. Leaves it on the next key.
+    /// Returns the value of the key on which the cursor stands, and moves to the next key. An attached
+    /// key counts as deleted.
     private @Nullable ByteSlice visitVersions(ByteSlice key) {
         Cancellation.step();
         ByteSlice newest = writes.value();
         newestOfKey = NewestSection.commit(newest);
         boolean isVisible = !newestOfKey.isAfter(view.read());
         ByteSlice value =
-                snapshot.engine()
-                        .value(
-                                key,
-                                isVisible
-                                        ? newest
-                                        : history.olderChangeAt(
-                                                key, view.read(), view.read(), newest));
+                AttachedKeys.isAttached(key)
+                        ? null
+                        : snapshot.engine()
+                                .value(
+                                        key,
+                                        isVisible
+                                                ? newest
+                                                : history.olderChangeAt(
+                                                        key, view.read(), view.read(), newest));
         writes.pass(key, isVisible && value == null ? newestOfKey : null);
         return value;
     }

@@ -350,16 +350,20 @@ final class ReadPipeline {
             return new RegionError.KeyNotInRegion(machine.descriptor());
         }
         RowPrograms.Run run = context.programs().start(request.program());
-        ProgramFeed.Fed fed =
-                ProgramFeed.run(
-                        snapshot,
-                        here,
-                        request.keysMax(),
-                        view,
-                        run,
-                        new WorkingTime(context.env()),
-                        fill);
-        return programResult(run, fed, here, request.range());
+        try (MvccReader attached = new MvccReader(snapshot.engine(), here)) {
+            run.readAttachedWith(
+                    key -> here.contains(key) ? attached.attachedValue(key, view.read()) : null);
+            ProgramFeed.Fed fed =
+                    ProgramFeed.run(
+                            snapshot,
+                            here,
+                            request.keysMax(),
+                            view,
+                            run,
+                            new WorkingTime(context.env()),
+                            fill);
+            return programResult(run, fed, here, request.range());
+        }
     }
 
     private static RegionReply programResult(

@@ -38,6 +38,7 @@ import io.quorate.region.command.ResolveLockCommand;
 import io.quorate.region.command.RollbackCommand;
 import io.quorate.region.command.TxnHeartbeatCommand;
 import io.quorate.region.command.WriteCommand;
+import io.quorate.region.internal.LargeReplies;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
@@ -332,6 +333,9 @@ public final class RegionReplica {
         }
         try {
             RegionReply reply = answer(open, call, timeoutNanos);
+            if (call.declinesLargeReply() && LargeReplies.isLarge(reply)) {
+                return LargeReplies.DECLINED;
+            }
             // A waiter repeats its request until it gets the lock, and only the last one is load.
             if (isCounted && mayWait && !LockWaiting.isBlocked(reply)) {
                 count(call.request());

@@ -2,6 +2,7 @@ package io.quorate.region.split;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyGroups;
+import io.quorate.region.internal.AttachedKeys;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts ascending keys into parts of a size. It cuts inside a [group][KeyGroups] only if that alone fills a part, so no
@@ -29,8 +30,10 @@ final class Cutter {
         return bytes;
     }
 
-    /// Counts the bytes of a key, which may be the last one again. Returns where to cut before it, or null.
-    @Nullable ByteSlice add(ByteSlice key, long keyBytes) {
+    /// Counts the bytes of a key, which may be the last one again or be attached to it. Returns where
+    /// to cut before the key, or null.
+    @Nullable ByteSlice add(ByteSlice added, long keyBytes) {
+        ByteSlice key = AttachedKeys.ownerOf(added);
         ByteSlice previous = last;
         ByteSlice cut = null;
         if (!key.equals(previous)) {

@@ -11,7 +11,10 @@ final class SourceChecks {
     private static final String READS_PASSWORDS =
             "SELECT 1 WHERE has_table_privilege('pg_authid', 'SELECT')";
 
-    private static final int ROW_BYTES_MAX = 16 << 20;
+    private static final int ROW_BYTES_MAX = 256 << 20;
+
+    /// A longer row may not fit the default heap while it is copied.
+    private static final int USUAL_ROW_BYTES_MAX = 32 << 20;
 
     /// @param query lists the objects to which the message applies; it may read `relation`
     private record Rule(Kind kind, String message, String query) {}
@@ -130,8 +133,9 @@ final class SourceChecks {
     /// For each table with values out of line, a query for its rows above the limit. Text stands in for the stored size.
     private static final String LARGE_ROWS =
             """
-            SELECT name, format('SELECT 1 FROM ONLY %s WHERE %s > ?', name, string_agg(format('coalesce(octet_length(%I::%s), 0::int8)',
-                attname, CASE WHEN 'bytea'::regtype IN (atttypid, typbasetype) THEN 'bytea' ELSE 'text' END), ' + '))
+            SELECT name, format('SELECT 1 FROM ONLY %s WHERE %s > ?', name, string_agg(format(
+                CASE WHEN 'bytea'::regtype IN (atttypid, typbasetype) THEN '2 * coalesce(octet_length(%I::bytea), 0::int8)'
+                    ELSE 'coalesce(octet_length(%I::text), 0::int8)' END, attname), ' + '))
             FROM relation r JOIN pg_attribute ON attrelid = r.oid JOIN pg_type t ON t.oid = atttypid
             WHERE relkind = 'r' AND attlen = -1 AND pg_relation_size(reltoastrelid) > 0 GROUP BY name
             """;
@@ -161,8 +165,17 @@ final class SourceChecks {
         }
         for (List<String> table : source.rows(SourceTable.RELATIONS + LARGE_ROWS)) {
             try {
+                if (!source.exists(table.get(1), USUAL_ROW_BYTES_MAX)) {
+                    continue;
+                }
                 if (source.exists(table.get(1), ROW_BYTES_MAX)) {
-                    findings.add(Kind.BLOCKER, "a row is larger than 16 MiB", table.get(0));
+                    findings.add(
+                            Kind.BLOCKER, "a row is larger than 256 MiB as text", table.get(0));
+                } else {
+                    findings.add(
+                            Kind.NOTE,
+                            "a row is larger than 32 MiB as text, and may need a larger QUORATE_HEAP",
+                            table.get(0));
                 }
             } catch (SQLException failure) {
                 findings.add(Kind.BLOCKER, failure, table.get(0));

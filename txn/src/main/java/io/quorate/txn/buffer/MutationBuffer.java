@@ -8,6 +8,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryClaim;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.WriteMemory;
@@ -240,6 +241,18 @@ public final class MutationBuffer {
         return write == WriteLog.NONE ? null : log.get(write);
     }
 
+    /// Returns the newest value that was put under a key, even if it was deleted afterwards; null if
+    /// there is none.
+    public @Nullable ByteSlice lastValueOf(ByteSlice key) {
+        for (int write = find(key); write != WriteLog.NONE; write = log.replaced(write)) {
+            ByteSlice value = log.value(write);
+            if (value != null) {
+                return value;
+            }
+        }
+        return null;
+    }
+
     public boolean has(ByteSlice key) {
         return find(key) != WriteLog.NONE;
     }
@@ -363,7 +376,7 @@ public final class MutationBuffer {
                 Cancellation.step();
                 last = writes[reverse ? count - 1 - taken : taken];
                 int write = shown(last, mark);
-                if (write != WriteLog.NONE) {
+                if (write != WriteLog.NONE && !AttachedKeys.isAttached(log.key(write))) {
                     ByteSlice value = log.value(write);
                     page.add(new OwnRow(log.key(write), value));
                     bytes += value == null ? 0 : value.length();

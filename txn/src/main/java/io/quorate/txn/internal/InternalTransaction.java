@@ -119,6 +119,12 @@ public interface InternalTransaction {
 
     boolean hasTouched(KeyRange range);
 
+    /// Whether scans skip [attached keys][io.quorate.region.internal.AttachedKeys]. Otherwise none may
+    /// be written.
+    default boolean hasAttachedKeys() {
+        return false;
+    }
+
     long requestBytes();
 
     /// Passes the values of all earlier and later writes through a function when they are read or committed.

@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,20 @@ public interface StatementAccess {
     /// The keys that have a value, with it. The caller bounds their size.
     default Map<ByteSlice, ByteSlice> get(List<ByteSlice> keys) {
         return byKey(keys, Check.present(get(keys, Long.MAX_VALUE), "there is no limit"));
+    }
+
+    /// Returns the values of [attached keys][AttachedKeys] whose owners the statement has read, even
+    /// if they have been deleted since. A value is null only if the data is damaged. The caller
+    /// bounds their size.
+    default List<@Nullable ByteSlice> getAttached(List<ByteSlice> keys) {
+        return Check.present(get(keys, Long.MAX_VALUE), "there is no limit");
+    }
+
+    /// Passes on the committed keys of a range and their values in order, with the attached keys
+    /// that other scans skip. The transaction's own writes may be missing. Requires
+    /// [InternalTransaction#hasAttachedKeys].
+    default void scanWithAttached(KeyRange range, BiConsumer<ByteSlice, ByteSlice> action) {
+        throw Check.unreachable("this transaction has no attached keys");
     }
 
     /// The first `rowsMax` rows of each range, or all that it has. There is no list if they exceed `bytesMax` together.

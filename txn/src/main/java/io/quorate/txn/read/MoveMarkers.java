@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.tso.api.Timestamp;
 import java.util.HashSet;
 import java.util.List;
@@ -169,6 +170,6 @@ public final class MoveMarkers {
     }
 
     private static KeyRange rangeOf(ByteSlice oldKey) {
-        return new KeyRange(oldKey.successor(), oldKey.prefixEnd());
+        return new KeyRange(oldKey.successor(), AttachedKeys.startOf(oldKey));
     }
 }

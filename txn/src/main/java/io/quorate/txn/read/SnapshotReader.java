@@ -23,6 +23,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.LargeReplies;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
@@ -124,12 +125,14 @@ public final class SnapshotReader {
         return (values == null ? valuesOf(alone, ValueBudget.unlimited()) : values).getFirst();
     }
 
-    /// The newest committed value of a key, as a list of one; null if a lock is in the way or its region changed.
+    /// Returns the newest committed values of some keys of one region; null if a lock is in the way,
+    /// or the region lacks a key.
     ///
     /// @param seen no commit at or below it appears afterwards
     public static @Nullable List<@Nullable ByteSlice> newest(
-            RegionCalls calls, ByteSlice key, Timestamp seen) {
-        Trace.current().addKeysRead(1);
+            RegionCalls calls, List<ByteSlice> keys, Timestamp seen) {
+        ByteSlice key = keys.getFirst();
+        Trace.current().addKeysRead(keys.size());
         SendResult sent =
                 calls.call(
                         key,
@@ -138,7 +141,7 @@ public final class SnapshotReader {
                                 RegionCall.newest(
                                         new RegionRequest.Get(
                                                 header,
-                                                List.of(key),
+                                                keys,
                                                 Integer.MAX_VALUE,
                                                 seen,
                                                 List.of(),
@@ -146,11 +149,25 @@ public final class SnapshotReader {
         return switch (sent) {
             case SendResult.Answered(Answer answer) ->
                     answer.error() == null
-                            ? RegionCalls.as(RegionReply.Values.class, answer).values()
+                            ? counted(RegionCalls.as(RegionReply.Values.class, answer).values())
                             : null;
             case SendResult.Unavailable(String why) -> throw RegionCalls.unavailable(key, why);
             case SendResult.Regroup _, SendResult.Unknown _ -> null;
         };
+    }
+
+    /// Counts the values of a [large reply][LargeReplies], before the thread can yield with them.
+    private static List<@Nullable ByteSlice> counted(List<@Nullable ByteSlice> values) {
+        for (ByteSlice value : values) {
+            countIfLarge(value);
+        }
+        return values;
+    }
+
+    private static void countIfLarge(@Nullable ByteSlice value) {
+        if (value != null && value.length() > LargeReplies.VALUE_BYTES_MAX) {
+            StatementMemory.need(value.length());
+        }
     }
 
     /// As [#valuesOf]: the keys that have a value, with it, in no order.
@@ -500,6 +517,7 @@ public final class SnapshotReader {
         countKeys(rows.size());
         long nanos = 0;
         for (KeyValue row : rows) {
+            countIfLarge(row.value());
             nanos += ROW_NANOS + BYTE_NANOS * row.value().length();
         }
         Demotion.charge(nanos);
@@ -637,7 +655,7 @@ public final class SnapshotReader {
                 resolve(values.error(), read, metLocks::mayLearn, waiting);
                 continue;
             }
-            int count = values.values().size();
+            int count = counted(values.values()).size();
             countKeys(count);
             Demotion.charge(count * ROW_NANOS);
             Check.that(

@@ -36,6 +36,7 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.PlanPrinter;
+import io.quorate.sql.row.LongValueWriter;
 import io.quorate.sql.script.MemoryDisk;
 import io.quorate.sql.system.TestSchemas;
 import io.quorate.sql.type.ObjectNames;
@@ -192,7 +193,8 @@ final class TestDatabase {
                 IndexBackpressure.NONE,
                 null,
                 new UsageTally(),
-                VersionRange.SUPPORTED.oldest());
+                VersionRange.SUPPORTED.oldest(),
+                LongValueWriter.NEVER);
     }
 
     /// A session in which time stands still.

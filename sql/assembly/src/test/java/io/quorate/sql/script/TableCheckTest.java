@@ -3,11 +3,14 @@ package io.quorate.sql.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.row.LongValueWriter;
+import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SessionFormat;
@@ -101,7 +104,7 @@ final class TableCheckTest {
         Object[] row = {"x", null, "w", "p", "u", "d", "X"};
         write(raw -> {
             raw.put(rows().rowKey(new Object[] {"k1"}), ByteSlice.of(1, 4, 100));
-            raw.put(rows().rowKey(row), rows().rowValue(row));
+            raw.put(rows().rowKey(row), valueOf(rows(), row));
         });
         assertThat(Statements.answer(session, "SELECT msg FROM verify_heapam('t')"))
                 .satisfiesExactly(
@@ -123,7 +126,7 @@ final class TableCheckTest {
         assertThat(answer("SELECT bt_index_check('t_u_key')"))
                 .isEqualTo("ERROR XX002: index \"t_u_key\" of table \"t\" lacks an entry");
         Object[] row = {"secret", null, "w", "p", "u", "d", "SECRET"};
-        write(raw -> raw.put(rows().rowKey(row), rows().rowValue(row)));
+        write(raw -> raw.put(rows().rowKey(row), valueOf(rows(), row)));
         String heap = "SELECT msg FROM verify_heapam('t')";
         assertThat(answer(heap)).isEqualTo("msg\ntable \"t\" has a damaged row");
         Statements.run(session, "RESET ROLE; GRANT SELECT ON t TO ann; SET ROLE ann");
@@ -274,7 +277,7 @@ final class TableCheckTest {
         assertThat(checkWith("c", "ab", finer))
                 .contains("XX001", "\"n\" does not fit its type numeric(3,1)");
         Object[] row = {"c", "unknown", fitting};
-        write(raw -> raw.put(rows().rowKey(row), rows().rowValue(row)));
+        write(raw -> raw.put(rows().rowKey(row), valueOf(rows(), row)));
         assertThat(answer(CHECK)).contains("XX001", "\"v\" does not fit", "(id)=(c)");
         Statements.run(session, "ALTER TABLE t ALTER v TYPE varchar");
         assertConsistent();
@@ -285,7 +288,7 @@ final class TableCheckTest {
     private String checkWith(Object... row) {
         TableRows rows = rows();
         Map<ByteSlice, ByteSlice> planted =
-                new TreeMap<>(Map.of(rows.rowKey(row), rows.rowValue(row)));
+                new TreeMap<>(Map.of(rows.rowKey(row), valueOf(rows, row)));
         for (IndexDescriptor index : rows.table().secondary()) {
             TableRows.IndexEntry entry = entry(index.name(), row);
             planted.put(entry.key(), entry.value());
@@ -317,6 +320,15 @@ final class TableCheckTest {
 
     private void put(TableRows.IndexEntry entry) {
         write(raw -> raw.put(entry.key(), entry.value()));
+    }
+
+    private static ByteSlice valueOf(TableRows rows, Object[] row) {
+        return rows.rowValue(
+                row,
+                RowVersions.NO_WRITER,
+                new LongValueWriter(LongValueWriter.NEVER),
+                new ByteWriter(),
+                new ByteWriter());
     }
 
     private void write(Consumer<Transaction> writes) {

@@ -38,6 +38,8 @@ public final class RowColumns {
     /// Which columns the current row had. Kept only where others have a value for older rows.
     private final boolean[] seen;
 
+    private LongValueReader longValues = LongValueReader.none();
+
     /// @param keyTypes of the key's first columns, up to the last one that is read
     public RowColumns(List<SqlType> keyTypes, List<ColumnSource> sources, int capacity) {
         this.keyTypes = keyTypes.toArray(SqlType[]::new);
@@ -89,13 +91,35 @@ public final class RowColumns {
         return value.length() + defaultBytes + (key.length() < LONG_KEY_BYTES ? 0 : key.length());
     }
 
+    /// Returns the length of the long values that [#set] would put into the columns. They are read when
+    /// a column is asked for them.
+    public long longBytesOf(ByteSlice value) {
+        long bytes = 0;
+        if (storedAt.length > 0 && LongReference.areIn(value)) {
+            for (LongReference reference : LongReference.allIn(value)) {
+                bytes += targetOf(reference.columnId()) < 0 ? 0 : reference.length();
+            }
+        }
+        return bytes;
+    }
+
+    public void readLongValuesWith(LongValueReader reader) {
+        longValues = reader;
+    }
+
+    private int targetOf(int columnId) {
+        return columnId < ofValue.length ? ofValue[columnId] : -1;
+    }
+
     public Column[] columns() {
         return columns;
     }
 
-    /// Whether [#set] looks at keys.
+    /// Whether [#set] looks at keys. Long values are found by the key of their row.
     public boolean readsKeys() {
-        return keyTypes.length > 0 || derived.containsKey(VersionColumn.CTID);
+        return keyTypes.length > 0
+                || derived.containsKey(VersionColumn.CTID)
+                || Arrays.stream(columns).anyMatch(column -> !column.isNumber());
     }
 
     /// Makes a row of the columns from a key and value of the primary index, or from the key of an index entry.
@@ -104,7 +128,7 @@ public final class RowColumns {
             setFromKey(row, key);
         }
         if (storedAt.length > 0) {
-            setFromValue(row, value);
+            setFromValue(row, key, value);
         }
         if (!derived.isEmpty()) {
             derived.forEach(
@@ -126,21 +150,23 @@ public final class RowColumns {
         }
     }
 
-    private void setFromValue(int row, ByteSlice value) {
+    private void setFromValue(int row, ByteSlice key, ByteSlice value) {
         for (int target : storedAt) {
             columns[target].setNull(row);
             seen[target] = false;
         }
         ByteReader in = new ByteReader(value);
         int version = in.getByte();
-        if (version != TableRows.ROW_VERSION) {
+        if (version == LongReference.ROW_VERSION) {
+            setLongValues(row, key, LongReference.readAll(in));
+        } else if (version != TableRows.ROW_VERSION) {
             throw new CorruptBytes("a row of version " + version);
         }
         int left = storedAt.length;
         while (left > 0 && in.remaining() > 0) {
             int tag = in.getVarInt();
             int columnId = tag >>> 1;
-            int target = columnId < ofValue.length ? ofValue[columnId] : -1;
+            int target = targetOf(columnId);
             if ((tag & 1) == 0) {
                 int length = in.getCount();
                 if (target < 0) {
@@ -163,6 +189,17 @@ public final class RowColumns {
             ByteSlice older = missing[i].missing();
             if (!seen[missingAt[i]] && older != null) {
                 setValue(columns[missingAt[i]], row, older, new ByteReader(older), older.length());
+            }
+        }
+    }
+
+    private void setLongValues(int row, ByteSlice key, List<LongReference> references) {
+        for (int i = 0; i < references.size(); i++) {
+            int target = targetOf(references.get(i).columnId());
+            if (target >= 0) {
+                Column column = columns[target];
+                column.set(row, new LongValue(longValues, key, references, i, column.type()));
+                seen[target] = true;
             }
         }
     }

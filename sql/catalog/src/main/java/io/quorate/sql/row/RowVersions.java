@@ -42,7 +42,7 @@ public final class RowVersions {
         return out.intoSlice();
     }
 
-    public static ByteSlice withoutWriter(ByteSlice value) {
+    private static ByteSlice withoutWriter(ByteSlice value) {
         return value.slice(0, columnsEnd(value));
     }
 
@@ -56,7 +56,9 @@ public final class RowVersions {
 
     private static int columnsEnd(ByteSlice value) {
         ByteReader in = new ByteReader(value);
-        in.skip(1);
+        if (in.getByte() == LongReference.ROW_VERSION) {
+            var _ = LongReference.readAll(in);
+        }
         while (in.remaining() > 0) {
             int start = in.position();
             int tag = in.getVarInt();

@@ -6,15 +6,18 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.VersionColumn;
+import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.ValueEncoding;
+import io.quorate.sql.vector.Column;
 import io.quorate.tso.api.Timestamp;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -40,6 +43,10 @@ public final class TableRows {
     private final int[] primaryPositions;
     private final ColumnOrder[] primaryOrders;
     private final boolean[] storedInValue;
+
+    /// Which columns may get keys of their own: those outside the primary key whose values are objects.
+    private final boolean[] mayBeLong;
+
     private final int[] positionById;
     private final SqlType[] types;
 
@@ -86,11 +93,13 @@ public final class TableRows {
         primaryPositions = table.positionsOf(table.primary());
         primaryOrders = table.primary().orders().toArray(ColumnOrder[]::new);
         storedInValue = new boolean[table.columns().size()];
+        mayBeLong = new boolean[types.length];
         positionById = new int[table.nextColumnId()];
         Arrays.fill(positionById, -1);
         for (int i = 0; i < storedInValue.length; i++) {
             types[i] = table.columns().get(i).type();
             storedInValue[i] = !table.columns().get(i).isHidden() || holdsRecords;
+            mayBeLong[i] = !holdsRecords && !Column.isNumber(types[i]);
             if (!table.columns().get(i).isSystem()) {
                 positionById[table.columns().get(i).id()] = i;
             }
@@ -105,6 +114,7 @@ public final class TableRows {
         for (int i = 0; i < primaryPositions.length; i++) {
             int position = primaryPositions[i];
             storedInValue[position] = !KeyParts.isExact(typeAt(position), primaryOrders[i]);
+            mayBeLong[position] = false;
             read = wanted[position] ? i + 1 : read;
         }
         keyColumnsRead = read;
@@ -202,7 +212,8 @@ public final class TableRows {
         table.primary().requireCurrent();
         for (int i = 0; i < primaryPositions.length; i++) {
             int position = primaryPositions[i];
-            KeyParts.encode(typeAt(position), primaryOrders[i], row[position], out);
+            KeyParts.encode(
+                    typeAt(position), primaryOrders[i], LazyValue.resolve(row[position]), out);
         }
         Buckets.assign(table.primary(), out);
         return out.toSlice();
@@ -236,48 +247,86 @@ public final class TableRows {
         return rowPrefix;
     }
 
-    public ByteSlice rowValue(@Nullable Object[] row) {
-        return rowValue(row, RowVersions.NO_WRITER);
+    /// Returns bytes that are equal for two rows exactly if their stored columns are, wherever their
+    /// long values lie.
+    public ByteSlice fingerprint(@Nullable Object[] row) {
+        return rowValue(
+                row,
+                RowVersions.NO_WRITER,
+                new LongValueWriter(1),
+                new ByteWriter(),
+                new ByteWriter());
     }
 
-    /// With the `xid` of the transaction that writes it.
-    public ByteSlice rowValue(@Nullable Object[] row, long writer) {
-        return rowValue(row, writer, new ByteWriter(64), new ByteWriter(32));
-    }
-
-    /// With buffers that the caller keeps for many rows.
+    /// Encodes a row, with buffers that the caller keeps for many rows.
+    ///
+    /// @param writer the `xid` of the transaction that writes it
+    /// @param longValues takes the values that the row only refers to
     public ByteSlice rowValue(
-            @Nullable Object[] row, long writer, ByteWriter out, ByteWriter scratch) {
+            @Nullable Object[] row,
+            long writer,
+            LongValueWriter longValues,
+            ByteWriter out,
+            ByteWriter scratch) {
         out.clear();
-        writeColumns(row, out, scratch);
-        if (writer != RowVersions.NO_WRITER) {
-            RowVersions.appendWriter(writer, out);
-        }
-        return out.toSlice();
-    }
-
-    private void writeColumns(@Nullable Object[] row, ByteWriter out, ByteWriter scratch) {
+        longValues.beginRow();
         out.putByte(ROW_VERSION);
         for (int i = 0; i < storedInValue.length; i++) {
             if (storedInValue[i]) {
-                writeColumn(table.columns().get(i), row[i], out, scratch);
+                writeColumn(i, row[i], mayBeLong[i] ? longValues : null, out, scratch);
             }
         }
+        if (writer != RowVersions.NO_WRITER) {
+            RowVersions.appendWriter(writer, out);
+        }
+        if (longValues.references().isEmpty()) {
+            return out.toSlice();
+        }
+        ByteWriter whole = new ByteWriter(out.length() + 32);
+        whole.putByte(LongReference.ROW_VERSION);
+        LongReference.writeAll(longValues.references(), whole);
+        whole.putRaw(out.backingArray(), 1, out.length() - 1);
+        return whole.intoSlice();
     }
 
-    /// The row behind a key and value of the primary index.
-    public @Nullable Object[] decode(ByteSlice key, ByteSlice value) {
-        return decodeInto(key, value, new Object[types.length]);
+    /// Decodes the row behind a key and value of the primary index, and reads its long values.
+    public @Nullable Object[] decode(ByteSlice key, ByteSlice value, LongValueReader reader) {
+        @Nullable Object[] row = decodeLazily(key, value, reader);
+        if (LongReference.areIn(value)) {
+            reader.load(row);
+        }
+        return row;
     }
 
-    /// As [#decode], into a row whose wanted columns are NULL. Its other columns stay as they are.
-    public @Nullable Object[] decodeInto(ByteSlice key, ByteSlice stored, @Nullable Object[] row) {
+    /// As [#decode], but leaves a [LongValue] in the place of each long value.
+    public @Nullable Object[] decodeLazily(ByteSlice key, ByteSlice value, LongValueReader reader) {
+        return decodeInto(key, value, reader, new Object[types.length]);
+    }
+
+    /// Decodes the primary key of a row, for an error. The key may be that of one of the row's pieces.
+    public @Nullable Object[] decodePrimaryKey(ByteSlice key, ByteSlice value) {
+        return decodeLazily(
+                AttachedKeys.ownerOf(key),
+                AttachedKeys.isAttached(key) ? ByteSlice.of(ROW_VERSION) : value,
+                LongValueReader.none());
+    }
+
+    /// As [#decodeLazily], into a row whose wanted columns are NULL. Its other columns stay as they are.
+    public @Nullable Object[] decodeInto(
+            ByteSlice key, ByteSlice stored, LongValueReader reader, @Nullable Object[] row) {
         ByteSlice value = holdsRecords ? LargeRecords.expandIfCompressed(stored) : stored;
         boolean[] seen = hasMissing ? new boolean[types.length] : null;
         if (keyColumnsRead > 0) {
             decodeKeyInto(readerAt(key, keyColumnsOffset), row, seen);
         }
-        decodeColumnsInto(columnsOf(value), valueColumnsRead, row, seen);
+        ByteReader in = new ByteReader(value);
+        int version = in.getByte();
+        if (version == LongReference.ROW_VERSION) {
+            placeLongValues(key, LongReference.readAll(in), reader, row, seen);
+        } else {
+            requirePlain(version);
+        }
+        decodeColumnsInto(in, valueColumnsRead, row, seen);
         if (seen != null) {
             fillMissing(row, seen);
         }
@@ -285,14 +334,43 @@ public final class TableRows {
         return counted(row, value);
     }
 
-    /// Checks the version of a row's value, and returns a reader at its first column.
-    private ByteReader columnsOf(ByteSlice value) {
-        ByteReader in = new ByteReader(value);
-        int version = in.getByte();
+    private void placeLongValues(
+            ByteSlice key,
+            List<LongReference> references,
+            LongValueReader reader,
+            @Nullable Object[] row,
+            boolean @Nullable [] seen) {
+        // A copy does not keep the row's page alive.
+        ByteSlice rowKey = ByteSlice.wrap(key.toByteArray());
+        for (int i = 0; i < references.size(); i++) {
+            int position = wantedPositionOf(references.get(i));
+            if (position >= 0) {
+                row[position] = new LongValue(reader, rowKey, references, i, typeAt(position));
+                if (seen != null) {
+                    seen[position] = true;
+                }
+            }
+        }
+    }
+
+    /// Returns the references of a stored row whose values [#decode] reads.
+    public List<LongReference> wantedReferences(ByteSlice value) {
+        return LongReference.allIn(value).stream()
+                .filter(each -> wantedPositionOf(each) >= 0)
+                .toList();
+    }
+
+    /// Returns -1 for the reference of a column that is dropped or not read.
+    private int wantedPositionOf(LongReference reference) {
+        int id = reference.columnId();
+        int position = id < positionById.length ? positionById[id] : -1;
+        return position >= 0 && wanted[position] ? position : -1;
+    }
+
+    private void requirePlain(int version) {
         if (version != ROW_VERSION) {
             throw new CorruptBytes("table " + table.name() + " has a row of version " + version);
         }
-        return in;
     }
 
     /// Columns that were added after the row was written.
@@ -320,8 +398,8 @@ public final class TableRows {
                 : List.of();
     }
 
-    /// Whether two versions of a row share the very objects that a plain index looks at, so that
-    /// its entries need not be compared.
+    /// Whether two versions of a row share the very objects or long values that a plain index looks
+    /// at, so that its entries need not be compared.
     public boolean sharesValues(
             IndexDescriptor index, @Nullable Object[] one, @Nullable Object[] other) {
         index.requireCurrent();
@@ -333,7 +411,7 @@ public final class TableRows {
             List<Integer> columnIds, @Nullable Object[] one, @Nullable Object[] other) {
         for (int i = 0; i < columnIds.size(); i++) {
             int position = positionById[columnIds.get(i)];
-            if (one[position] != other[position]) {
+            if (!LongValue.areSame(one[position], other[position])) {
                 return false;
             }
         }
@@ -342,7 +420,7 @@ public final class TableRows {
 
     /// The value of an index's column, counted from 0.
     @Nullable Object valueOf(IndexDescriptor index, int column, @Nullable Object[] row) {
-        return row[positionById[index.columnIds().get(column)]];
+        return LazyValue.resolve(row[positionById[index.columnIds().get(column)]]);
     }
 
     /// The entry of a row in an ordered index, which holds it.
@@ -353,7 +431,7 @@ public final class TableRows {
         for (int i = 0; i < index.columnIds().size(); i++) {
             int position = positionById[index.columnIds().get(i)];
             hasNull |= row[position] == null;
-            KeyParts.encode(typeAt(position), index.orders().get(i), row[position], out);
+            KeyParts.encode(typeAt(position), index.orders().get(i), valueOf(index, i, row), out);
         }
         Buckets.assign(index, out);
         ByteSlice reference = referenceOf(rowKey);
@@ -384,7 +462,7 @@ public final class TableRows {
         ByteWriter scratch = new ByteWriter(32);
         for (int columnId : index.includedIds()) {
             int position = positionById[columnId];
-            writeColumn(table.columns().get(position), row[position], out, scratch);
+            writeColumn(position, row[position], null, out, scratch);
         }
     }
 
@@ -400,7 +478,9 @@ public final class TableRows {
     public @Nullable Object[] decodeRecord(ByteSlice value) {
         @Nullable Object[] row = new Object[types.length];
         ByteSlice plain = LargeRecords.expandIfCompressed(value);
-        decodeColumnsInto(columnsOf(plain), Integer.MAX_VALUE, row, null);
+        ByteReader in = new ByteReader(plain);
+        requirePlain(in.getByte());
+        decodeColumnsInto(in, Integer.MAX_VALUE, row, null);
         return counted(row, plain);
     }
 
@@ -447,7 +527,7 @@ public final class TableRows {
                 continue;
             }
             ByteWriter part = new ByteWriter(32);
-            KeyParts.encode(typeAt(position), index.orders().get(i), row[position], part);
+            KeyParts.encode(typeAt(position), index.orders().get(i), valueOf(index, i, row), part);
             if (part.length() > in.remaining()
                     || !in.getRaw(part.length()).equals(part.toSlice())) {
                 return false;
@@ -482,7 +562,7 @@ public final class TableRows {
     public @Nullable Object[] columnsOf(IndexDescriptor index, @Nullable Object[] row) {
         @Nullable Object[] indexed = new @Nullable Object[row.length];
         for (int position : table.positionsOf(index)) {
-            indexed[position] = row[position];
+            indexed[position] = LazyValue.resolve(row[position]);
         }
         return indexed;
     }
@@ -560,7 +640,11 @@ public final class TableRows {
                 "a bucket depends on all columns");
         ByteWriter out = Buckets.begin(table, index);
         for (int i = 0; i < firstValues.length; i++) {
-            KeyParts.encode(typeOf(index, i), index.orders().get(i), firstValues[i], out);
+            KeyParts.encode(
+                    typeOf(index, i),
+                    index.orders().get(i),
+                    LazyValue.resolve(firstValues[i]),
+                    out);
         }
         Buckets.assign(index, out);
         return out.toSlice();
@@ -614,17 +698,37 @@ public final class TableRows {
     }
 
     /// NULL is written only where its absence would mean something else.
-    private static void writeColumn(
-            ColumnDescriptor column, @Nullable Object value, ByteWriter out, ByteWriter scratch) {
+    ///
+    /// @param longValues null if the value must stand in the row
+    private void writeColumn(
+            int position,
+            @Nullable Object value,
+            @Nullable LongValueWriter longValues,
+            ByteWriter out,
+            ByteWriter scratch) {
+        ColumnDescriptor column = table.columns().get(position);
         if (value == null) {
             if (column.missing() != null) {
                 out.putVarInt(column.id() << 1 | 1);
             }
             return;
         }
-        out.putVarInt(column.id() << 1);
+        if (longValues != null && value instanceof LongValue stored) {
+            longValues.add(column.id(), stored);
+            return;
+        }
         scratch.clear();
-        ValueEncoding.encode(column.type(), value, scratch);
+        if (value instanceof LongValue stored) {
+            scratch.putRaw(stored.encoded());
+        } else {
+            ValueEncoding.encode(column.type(), value, scratch);
+        }
+        if (longValues != null && longValues.isLong(scratch.length())) {
+            longValues.add(column.id(), scratch.intoSlice());
+            scratch.reset(32);
+            return;
+        }
+        out.putVarInt(column.id() << 1);
         out.putVarInt(scratch.length());
         out.putRaw(scratch.backingArray(), 0, scratch.length());
     }

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.exclusion.ExclusionIndex.Entry;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
@@ -89,7 +90,9 @@ public final class Conflict {
                             "a row was changed by another transaction since it was read")
                     .withHint("Run the transaction again.");
         }
-        @Nullable Object[] row = index.rows().decode(entry.rowKey(), stored);
+        @Nullable Object[] row =
+                index.rows()
+                        .decode(entry.rowKey(), stored, LongValueReader.of(display.statement()));
         display.hiddenColumns().accept(row);
         StringJoiner names = new StringJoiner(", ", "(", ")");
         StringJoiner values = new StringJoiner(", ", "(", ")");

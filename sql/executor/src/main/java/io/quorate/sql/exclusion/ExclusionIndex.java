@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
@@ -121,7 +122,7 @@ public final class ExclusionIndex {
         @Nullable Object[] values = new Object[positions.length];
         List<List<Range>> ranges = new ArrayList<>(positions.length - equalities);
         for (int i = 0; i < values.length; i++) {
-            Object value = row[positions[i]];
+            Object value = LazyValue.resolve(row[positions[i]]);
             if (value == null) {
                 return null;
             }

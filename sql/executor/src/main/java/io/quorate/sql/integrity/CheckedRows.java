@@ -7,6 +7,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.row.LongReference;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param revalidation as in [TableCheck#run]
 record CheckedRows(
         TableRows rows,
+        LongValueReader longValues,
         UnaryOperator<@Nullable Object[]> revalidation,
         SessionFormat format,
         Schema schema) {
@@ -39,13 +42,13 @@ record CheckedRows(
     /// Decodes a row and computes its hidden columns, without verifying it.
     Row compute(ByteSlice key, ByteSlice value) {
         return new Row(
-                key, revalidation.apply(rows.decode(key, value)), key.length() + value.length());
+                key, revalidation.apply(rows.decode(key, value, longValues)), sizeOf(key, value));
     }
 
     Row read(ByteSlice key, ByteSlice value) {
         Row stored;
         try {
-            stored = new Row(key, rows.decode(key, value), key.length() + value.length());
+            stored = new Row(key, rows.decode(key, value, longValues), sizeOf(key, value));
         } catch (CorruptBytes cause) {
             throw corrupt("a row cannot be decoded: " + cause.getMessage())
                     .withDetail("Row " + hex(key) + ".");
@@ -74,6 +77,10 @@ record CheckedRows(
             throw corrupt("a row is stored under the wrong key", stored);
         }
         return computed;
+    }
+
+    private static int sizeOf(ByteSlice key, ByteSlice value) {
+        return Math.clamp(key.length() + LongReference.wholeBytes(value), 0, Integer.MAX_VALUE);
     }
 
     private @Nullable Object[] revalidate(Row stored) {

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.Transaction;
@@ -39,6 +40,7 @@ public enum IndexComparison {
         CheckedRows rows =
                 new CheckedRows(
                         new TableRows(table),
+                        LongValueReader.of(statement),
                         row -> {
                             hiddenColumns.accept(row);
                             return row;

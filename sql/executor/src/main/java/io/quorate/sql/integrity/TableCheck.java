@@ -14,6 +14,7 @@ import io.quorate.sql.exclusion.Conflict;
 import io.quorate.sql.exclusion.ExclusionIndex;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.Transaction;
@@ -51,7 +52,10 @@ public final class TableCheck {
     /// @param revalidation copies a row and recomputes its generated and hidden columns; throws if it
     ///     violates NOT NULL, a CHECK, a domain or the partition bounds
     public void run(TableDescriptor table, UnaryOperator<@Nullable Object[]> revalidation) {
-        CheckedRows rows = new CheckedRows(new TableRows(table), revalidation, format, schema);
+        CheckedRows rows = rowsOf(table, revalidation);
+        if (statement.transaction().hasAttachedKeys()) {
+            new PieceCheck(rows).run(statement);
+        }
         List<IndexCheck> indexes =
                 IndexRecords.withRecords(table, table.secondary()).stream()
                         .filter(index -> !index.isBeingBuilt())
@@ -90,7 +94,7 @@ public final class TableCheck {
             TableDescriptor table,
             IndexDescriptor index,
             UnaryOperator<@Nullable Object[]> revalidation) {
-        CheckedRows rows = new CheckedRows(new TableRows(table), revalidation, format, schema);
+        CheckedRows rows = rowsOf(table, revalidation);
         List<IndexCheck> checks =
                 IndexRecords.withRecords(table, index.primary() ? List.of() : List.of(index))
                         .stream()
@@ -115,7 +119,13 @@ public final class TableCheck {
             TableDescriptor table,
             UnaryOperator<@Nullable Object[]> revalidation,
             Predicate<QuorateException> report) {
-        scan(new CheckedRows(new TableRows(table), revalidation, format, schema), _ -> {}, report);
+        scan(rowsOf(table, revalidation), _ -> {}, report);
+    }
+
+    private CheckedRows rowsOf(
+            TableDescriptor table, UnaryOperator<@Nullable Object[]> revalidation) {
+        return new CheckedRows(
+                new TableRows(table), LongValueReader.of(statement), revalidation, format, schema);
     }
 
     private void scan(

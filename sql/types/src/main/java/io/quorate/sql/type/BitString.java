@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// A value of `bit(n)` and `bit varying(n)`: any number of bits, the first one the highest of the first
 /// byte. Immutable.
 public final class BitString implements Comparable<BitString> {
+    private static final int BITS_MAX = Integer.MAX_VALUE - (Byte.SIZE - 1);
+
     /// The most bits that `bit(n)` takes.
     static final int LENGTH_MAX = 83_886_080;
 
@@ -148,8 +150,13 @@ public final class BitString implements Comparable<BitString> {
     }
 
     public BitString concat(BitString other) {
-        ValueSize.check(((long) length + other.length) / Byte.SIZE);
-        int whole = Math.addExact(length, other.length);
+        if ((long) length + other.length > BITS_MAX) {
+            throw new QuorateException(
+                    ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                    "bit string length exceeds the maximum allowed (" + BITS_MAX + ")");
+        }
+        int whole = length + other.length;
+        ValueSize.check(whole / Byte.SIZE);
         BitString behind = other.toLength(whole).shiftRight(length);
         return toLength(whole).combine(behind, (a, b) -> a | b);
     }

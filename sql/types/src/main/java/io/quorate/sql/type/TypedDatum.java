@@ -9,4 +9,15 @@ public record TypedDatum(@Nullable String name, SqlType type, @Nullable Object v
     public TypedDatum(SqlType type, @Nullable Object value) {
         this(null, type, value);
     }
+
+    /// Returns the value. A [LazyValue] is read now.
+    @Override
+    public @Nullable Object value() {
+        return LazyValue.resolve(value);
+    }
+
+    /// Returns the value, or the [LazyValue] that stands for it.
+    public @Nullable Object unresolved() {
+        return value;
+    }
 }

@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// How large a single value may become. PostgreSQL allows 1 GiB, and a process for each session; here all sessions
 /// share the memory of their node, and each value is held several times while it is computed and sent.
 public final class ValueSize {
-    private static final int CHARACTERS_MAX = 1 << 25;
+    private static final int CHARACTERS_MAX = 1 << 28;
+
+    /// A longer value counts double. Some functions hold more copies than they count, which the rest
+    /// of the heap absorbs only up to this length.
+    private static final int USUAL_CHARACTERS_MAX = 1 << 25;
 
     /// A value, and the buffer that grew while it was built.
     private static final int COPIES = 3;
@@ -36,8 +40,9 @@ public final class ValueSize {
                             ErrorCode.PROGRAM_LIMIT_EXCEEDED, "requested length too large")
                     .withDetail("A value has at most " + CHARACTERS_MAX + " characters or bytes.");
         }
-        StatementMemory.awaitRoomFor(COPIES * length);
-        count(COPIES * length);
+        long bytes = (length > USUAL_CHARACTERS_MAX ? 2 * COPIES : COPIES) * length;
+        StatementMemory.awaitRoomFor(bytes);
+        count(bytes);
     }
 
     /// Refuses to make a value of so many elements if there is no memory for them.
@@ -106,7 +111,7 @@ public final class ValueSize {
     private static long ofRecord(List<?> record) {
         long bytes = 0;
         for (Object field : record) {
-            bytes += ofElement(field instanceof TypedDatum datum ? datum.value() : field);
+            bytes += ofElement(field instanceof TypedDatum datum ? datum.unresolved() : field);
         }
         return bytes;
     }

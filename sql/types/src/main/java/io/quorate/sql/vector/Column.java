@@ -3,6 +3,7 @@ package io.quorate.sql.vector;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import java.util.Arrays;
@@ -110,6 +111,8 @@ public final class Column {
             ByteSlice stored = objects[row] == null ? stored(row) : null;
             if (stored != null) {
                 objects[row] = ValueEncoding.decode(type, stored);
+            } else if (objects[row] instanceof LazyValue lazy) {
+                objects[row] = lazy.get();
             }
             return objects[row];
         }
@@ -175,6 +178,11 @@ public final class Column {
                 : ValueEncoding.decode(type, ByteSlice.wrap(stored.toByteArray()));
     }
 
+    /// Returns the [LazyValue] of a row, if it has one that is not read yet.
+    public @Nullable LazyValue unread(int row) {
+        return !isNumber && objects[row] instanceof LazyValue lazy ? lazy : null;
+    }
+
     /// The length of a value that was set encoded; 0 for any other.
     public int encodedBytes(int row) {
         return source(row) == null ? 0 : ends[row] - starts[row];
@@ -191,6 +199,9 @@ public final class Column {
         Object value = objects[row];
         if (stored != null || value == null) {
             return stored;
+        }
+        if (value instanceof LazyValue lazy) {
+            return lazy.encoded();
         }
         ByteWriter out = new ByteWriter(16);
         ValueEncoding.encode(type, value, out);

@@ -2,6 +2,7 @@ package io.quorate.sql.internal.recovery;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -76,7 +77,7 @@ public final class KeyNames {
         String table = tablesByRows.get(prefix);
         if (table == null
                 ? tablesByIndex.containsKey(prefix) || receipts.contains(prefix)
-                : keys.isMoveMarker(key)) {
+                : keys.isMoveMarker(key) || AttachedKeys.isAttached(key)) {
             return null;
         }
         return new Row(table == null ? "(no table of the recovered catalog)" : table, keys.of(key));

@@ -31,6 +31,7 @@ import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.sql.internal.job.LoadJob;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
@@ -83,13 +84,14 @@ public final class Backfill {
     public static void forEachRow(
             TableDescriptor table, SchemaTransaction changes, Consumer<@Nullable Object[]> check) {
         TableRows rows = new TableRows(table);
+        LongValueReader longValues = LongValueReader.of(changes.transaction().statement());
         try (Transaction.RowCursor cursor =
                 changes.transaction()
                         .statement()
                         .scan(Keys.ofIndex(table, table.primary()), false, 0)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                 Cancellation.step();
-                check.accept(rows.decode(row.key(), row.value()));
+                check.accept(rows.decode(row.key(), row.value(), longValues));
             }
         }
     }

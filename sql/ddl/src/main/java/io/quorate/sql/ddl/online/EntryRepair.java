@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.exec.scan.KeyReader;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
@@ -65,7 +66,11 @@ final class EntryRepair {
             Map<ByteSlice, Wanted> wanted = new TreeMap<>();
             int taken = 0;
             while (taken < batch.size() && wanted.size() < BATCH_ENTRIES_MAX) {
-                addWanted(batch.get(taken), stored.get(taken), wanted);
+                addWanted(
+                        batch.get(taken),
+                        stored.get(taken),
+                        wanted,
+                        LongValueReader.of(transaction.statement()));
                 taken++;
             }
             writeMissing(transaction, wanted);
@@ -93,13 +98,16 @@ final class EntryRepair {
 
     /// @param value null if the row is gone
     private void addWanted(
-            ByteSlice key, @Nullable ByteSlice value, Map<ByteSlice, Wanted> wanted) {
+            ByteSlice key,
+            @Nullable ByteSlice value,
+            Map<ByteSlice, Wanted> wanted,
+            LongValueReader reader) {
         if (value == null) {
             return;
         }
-        for (IndexEntry entry : rows.entriesOf(key, value)) {
+        for (IndexEntry entry : rows.entriesOf(key, value, reader)) {
             if (wanted.put(entry.key(), new Wanted(entry, key, value)) != null) {
-                throw rows.duplicate(key, value);
+                throw rows.duplicate(key, value, reader);
             }
         }
     }
@@ -113,7 +121,10 @@ final class EntryRepair {
             if (value == null) {
                 transaction.statement().put(key, each.entry().value());
             } else if (!rows.rowKeyOf(key, value).equals(each.rowKey())) {
-                throw rows.duplicate(each.rowKey(), each.rowValue());
+                throw rows.duplicate(
+                        each.rowKey(),
+                        each.rowValue(),
+                        LongValueReader.of(transaction.statement()));
             }
         });
     }

@@ -15,6 +15,7 @@ import io.quorate.sql.exec.load.PageWriter;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.LongValueWriter;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.VectorKeys;
 import java.util.HashMap;
@@ -175,7 +176,13 @@ public final class SchemaLoads {
             TableLoad.Duplicates duplicates) {
         place(rows.table());
         return new TableLoad(
-                rows, indexes, newSink(workspace), workspace, duplicates, manager::newTimestamp);
+                rows,
+                indexes,
+                newSink(workspace),
+                workspace,
+                duplicates,
+                manager::newTimestamp,
+                LongValueWriter.bytesMin(manager.env(), changes.transaction()));
     }
 
     /// Takes keys under prefixes that no committed schema knows.

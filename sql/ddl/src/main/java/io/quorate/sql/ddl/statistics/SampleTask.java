@@ -16,6 +16,7 @@ import io.quorate.sql.exec.coprocessor.SampledRows;
 import io.quorate.sql.internal.job.TaskType;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.Pushdown;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
@@ -124,7 +125,7 @@ record SampleTask(
             KeyRange range,
             InternalTransaction transaction,
             SampledRows sampled) {
-        SampleRun run = new SampleRun(narrowed(fragment, sampled));
+        SampleRun run = newRun(fragment, transaction, sampled);
         long rows = 0;
         try (Transaction.RowCursor cursor = transaction.statement().scan(range, false, PAGE_ROWS)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
@@ -132,10 +133,17 @@ record SampleTask(
                 run.take(row.key(), row.value());
                 if (++rows % PAGE_ROWS == 0) {
                     sampled.add(run.result());
-                    run = new SampleRun(narrowed(fragment, sampled));
+                    run = newRun(fragment, transaction, sampled);
                 }
             }
         }
         sampled.add(run.result());
+    }
+
+    private static SampleRun newRun(
+            Fragment fragment, InternalTransaction transaction, SampledRows sampled) {
+        SampleRun run = new SampleRun(narrowed(fragment, sampled));
+        run.readLongValuesWith(LongValueReader.of(transaction.statement()));
+        return run;
     }
 }

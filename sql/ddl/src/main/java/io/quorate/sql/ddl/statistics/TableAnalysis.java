@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.statistics.ColumnStatistics.Common;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.exec.coprocessor.PureContext;
+import io.quorate.sql.exec.coprocessor.SampleRun;
 import io.quorate.sql.exec.expression.ExpressionCompiler;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
@@ -65,7 +66,7 @@ final class TableAnalysis {
     private static final int VALUE_BYTES_MAX = 1_024;
 
     /// The terms of longer values are not counted.
-    private static final int DOCUMENT_BYTES_MAX = 256 << 10;
+    private static final int DOCUMENT_BYTES_MAX = SampleRun.VALUE_BYTES_MAX;
 
     private final Env env;
     private final TableDescriptor table;
@@ -116,7 +117,7 @@ final class TableAnalysis {
         SqlType known =
                 type.kind() == TypeKind.ENUM
                         ? SqlType.INT8
-                        : Pushdown.isPortable(type) && !expands(type) ? type : SqlType.BYTEA;
+                        : Pushdown.isPortable(type) && !isBulky(type) ? type : SqlType.BYTEA;
         return switch (source) {
             case ColumnSource.Derived _ ->
                     throw Check.unreachable("a stored table has no system column");
@@ -127,9 +128,11 @@ final class TableAnalysis {
         };
     }
 
-    /// Whether a decoded value is many times larger than a stored one. Long ones are then never decoded.
-    private static boolean expands(SqlType type) {
-        return type.kind() == TypeKind.JSONB || type.kind() == TypeKind.ARRAY;
+    /// Whether values are often long, or many times larger once decoded. Long ones are then never decoded.
+    private static boolean isBulky(SqlType type) {
+        return type.kind() == TypeKind.JSON
+                || type.kind() == TypeKind.JSONB
+                || type.kind() == TypeKind.ARRAY;
     }
 
     /// @param hidden binds the values of the table's hidden columns

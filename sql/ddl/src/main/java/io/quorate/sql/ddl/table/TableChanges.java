@@ -31,6 +31,7 @@ import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.tso.api.ClusterMeta;
@@ -330,7 +331,13 @@ public final class TableChanges {
         try (Transaction.RowCursor cursor =
                 transaction.statement().scan(Keys.ofIndex(table, table.primary()), false, 1)) {
             KeyValue row = cursor.next();
-            return row == null ? null : new TableRows(table).decode(row.key(), row.value());
+            return row == null
+                    ? null
+                    : new TableRows(table)
+                            .decodeLazily(
+                                    row.key(),
+                                    row.value(),
+                                    LongValueReader.of(transaction.statement()));
         }
     }
 

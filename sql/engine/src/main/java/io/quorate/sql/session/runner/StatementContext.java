@@ -16,6 +16,7 @@ import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.row.LongValueWriter;
 import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.WriterId;
@@ -141,7 +142,8 @@ public final class StatementContext implements AutoCloseable {
                 functions.session().transactions().captured(),
                 // Rows that a schema change moves are not new.
                 firesTriggers ? functions.session().usage().tally() : new UsageTally(),
-                functions.env().clusterVersion());
+                functions.env().clusterVersion(),
+                LongValueWriter.bytesMin(functions.env(), transaction()));
     }
 
     /// What its functions see of the session.

@@ -3,6 +3,7 @@ package io.quorate.sql.session.transaction;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.lock.xid.TransactionId;
@@ -69,6 +70,7 @@ public final class WriterId {
             long xid = Types.xid(assigned.value());
             transaction.mapWrittenValues((key, value) ->
                     prefixes.contains(key.slice(0, Math.min(key.length(), Keys.INDEX_PREFIX_BYTES)))
+                                    && !AttachedKeys.isAttached(key)
                             ? RowVersions.replaceWriter(value, xid)
                             : value);
         }

@@ -11,6 +11,8 @@ import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.internal.job.Job;
 import io.quorate.sql.internal.job.JobSpec;
+import io.quorate.sql.row.LongValueReader;
+import io.quorate.sql.row.LongValueWriter;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
@@ -34,6 +36,9 @@ final class Build {
     private final BuildSizes sizes;
     private final ByteSlice end;
 
+    /// Chosen once, so that every attempt of a task gives the same keys.
+    private final int longValueBytesMin;
+
     /// The reader of the current round. This field and the next two change with each round.
     private InternalTransaction reader;
 
@@ -53,6 +58,7 @@ final class Build {
         sizes = BuildSizes.of(node, owner instanceof BuildOwner.Concurrent);
         end = Check.present(mapping.sourceRange().end(), "an index has an end");
         beginRound(mapping.sourceRange().start());
+        longValueBytesMin = LongValueWriter.bytesMin(node.env(), reader);
     }
 
     void run(JobSpec spec) {
@@ -121,7 +127,8 @@ final class Build {
                         limits,
                         sizes,
                         new BuildProgress(job, regions.size()),
-                        nodes);
+                        nodes,
+                        longValueBytesMin);
         boolean isTargetBusy = LoadPhase.isTargetBusy(build);
         ByteSlice next;
         do {
@@ -164,7 +171,8 @@ final class Build {
                                 sink,
                                 workspace,
                                 (index, row, _) -> owner.duplicate(index, row),
-                                node.timestamps());
+                                node.timestamps(),
+                                longValueBytesMin);
                 if (owner instanceof BuildOwner.Concurrent concurrent) {
                     long rowsMax = Math.max(ROUND_ROWS_MIN, rowsTotal / CONCURRENT_ROUNDS + 1);
                     long bytesMax = sizes.roundBytes(node.env().disk().freeBytes());
@@ -181,13 +189,14 @@ final class Build {
     }
 
     private void scanHere(TableLoad load, long rowsMax, long bytesMax, @Nullable Job job) {
+        LongValueReader longValues = LongValueReader.of(reader.statement());
         while (rows.rows() < rowsMax && rows.bytes() < bytesMax && rows.nextKey() != null) {
             report(job, BuildProgress.SCANNING);
             long before = rows.rows();
             rows.read(
                     Math.min(rowsMax, before + REPORT_ROWS),
                     bytesMax,
-                    row -> mapping.addTo(load, row));
+                    row -> mapping.addTo(load, row, longValues));
             if (owner instanceof BuildOwner.Concurrent concurrent) {
                 concurrent.scanned(rows.rows() - before);
             }

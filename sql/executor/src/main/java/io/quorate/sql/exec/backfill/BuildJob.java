@@ -19,7 +19,8 @@ record BuildJob(
         Workspace limits,
         BuildSizes sizes,
         BuildProgress progress,
-        int nodes) {
+        int nodes,
+        int longValueBytesMin) {
     /// How many tasks are submitted at a time: enough for all processors, though neighbouring regions share leaders.
     int window() {
         return 4 * nodes * node.processors();

@@ -15,6 +15,7 @@ import io.quorate.sql.internal.job.JobStatus;
 import io.quorate.sql.internal.job.LoadJob;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
@@ -262,7 +263,7 @@ final class LoadPhase {
 
     private @Nullable Object[] rowOf(IndexDescriptor index, KeyValue entry) {
         if (index.equals(target.table().primary())) {
-            return target.decode(entry.key(), entry.value());
+            return target.decodePrimaryKey(entry.key(), entry.value());
         }
         BuildNode node = build.node();
         InternalTransaction reader =
@@ -271,7 +272,9 @@ final class LoadPhase {
         ByteSlice key = target.rowKeyOf(index, entry.key(), entry.value());
         @Nullable Object[] row =
                 target.decode(
-                        key, Check.present(reader.statement().get(key), "an entry has a row"));
+                        key,
+                        Check.present(reader.statement().get(key), "an entry has a row"),
+                        LongValueReader.of(reader.statement()));
         build.plan()
                 .hiddenColumns(ExecutionContext.ofPart(reader.statement(), build.limits()))
                 .accept(row);

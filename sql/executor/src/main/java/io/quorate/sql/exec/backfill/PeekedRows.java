@@ -3,6 +3,7 @@ package io.quorate.sql.exec.backfill;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.row.LongReference;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
@@ -31,7 +32,7 @@ final class PeekedRows {
                 return false;
             }
             ahead.add(row);
-            seen += (long) row.key().length() + row.value().length();
+            seen += row.key().length() + LongReference.wholeBytes(row.value());
         }
         return true;
     }
@@ -44,7 +45,7 @@ final class PeekedRows {
                 return;
             }
             rows++;
-            bytes += (long) row.key().length() + row.value().length();
+            bytes += row.key().length() + LongReference.wholeBytes(row.value());
             reader.accept(row);
         }
     }

@@ -7,6 +7,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.row.TableRows;
 import java.util.BitSet;
@@ -70,8 +71,8 @@ public record RowMapping(
     }
 
     /// The target's row for a stored row of the source.
-    public @Nullable Object[] rowOf(ByteSlice key, ByteSlice value) {
-        return convert.apply(source.decode(key, value));
+    public @Nullable Object[] rowOf(ByteSlice key, ByteSlice value, LongValueReader reader) {
+        return convert.apply(source.decode(key, value, reader));
     }
 
     boolean makesRowIds() {
@@ -79,9 +80,9 @@ public record RowMapping(
     }
 
     /// Adds the keys for a stored row to a load.
-    void addTo(TableLoad load, KeyValue stored) {
+    void addTo(TableLoad load, KeyValue stored, LongValueReader reader) {
         Cancellation.step();
-        @Nullable Object[] row = rowOf(stored.key(), stored.value());
+        @Nullable Object[] row = rowOf(stored.key(), stored.value(), reader);
         if (isRewrite) {
             boolean keepsKey = source.table().hasHiddenRowId() && target.table().hasHiddenRowId();
             load.add(

@@ -7,6 +7,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.exec.spill.FileQuota;
 import io.quorate.sql.internal.job.TaskQueue;
+import io.quorate.sql.row.LongValueWriter;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +111,10 @@ final class ScanPhase {
                         build.limits().quotaBytes(),
                         build.limits().fileQuota().bytesMax(),
                         ClusterFeature.PACED_BUILDS.isActive(build.node().env())
-                                && build.owner() instanceof BuildOwner.Concurrent);
+                                && build.owner() instanceof BuildOwner.Concurrent,
+                        build.longValueBytesMin() == LongValueWriter.NEVER
+                                ? null
+                                : build.longValueBytesMin());
         submit(
                 task,
                 false,

@@ -14,9 +14,12 @@ import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.internal.job.JobResources;
 import io.quorate.sql.internal.job.TaskType;
+import io.quorate.sql.row.LongValueReader;
+import io.quorate.sql.row.LongValueWriter;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads rows at a snapshot, and leaves their keys in sorted runs on its node. Each attempt gives the same keys.
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param round the start timestamp of its round; runs of earlier rounds are deleted
 /// @param rowIds what new hidden row ids begin with
 /// @param isShared whether writers go on during the build; false before [ClusterFeature#PACED_BUILDS]
+/// @param longValueBytesMin the threshold for rewritten rows; null before [ClusterFeature#LONG_VALUES]
 record ScanTask(
         ByteSlice plan,
         KeyRange range,
@@ -35,7 +39,8 @@ record ScanTask(
         int sampleBytes,
         long memoryBytes,
         long fileBytesMax,
-        @Added(1) boolean isShared) {
+        @Added(1) boolean isShared,
+        @Added(2) @Nullable Integer longValueBytesMin) {
     static final TaskType<ScanTask, Output> TYPE =
             new TaskType<>(
                     "build-scan",
@@ -102,8 +107,10 @@ record ScanTask(
                             runs,
                             workspace,
                             duplicates,
-                            () -> rowIds);
-            rows.read(Long.MAX_VALUE, bytesMax, row -> mapping.addTo(load, row));
+                            () -> rowIds,
+                            Objects.requireNonNullElse(longValueBytesMin, LongValueWriter.NEVER));
+            LongValueReader longValues = LongValueReader.of(reader.statement());
+            rows.read(Long.MAX_VALUE, bytesMax, row -> mapping.addTo(load, row, longValues));
             load.finish();
             node.env().metrics().counter("quorate_sql_build_scanned_rows_total").add(rows.rows());
             Long freeBytes =

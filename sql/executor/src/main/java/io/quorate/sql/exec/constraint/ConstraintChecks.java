@@ -19,6 +19,8 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.TableKeys;
+import io.quorate.sql.row.LongValue;
+import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.KeyEncoding;
@@ -375,7 +377,7 @@ public final class ConstraintChecks {
     private static @Nullable Object[] only(@Nullable Object[] row, int[] positions) {
         @Nullable Object[] kept = new Object[row.length];
         for (int position : positions) {
-            kept[position] = row[position];
+            kept[position] = LazyValue.resolve(row[position]);
         }
         return kept;
     }
@@ -383,7 +385,7 @@ public final class ConstraintChecks {
     public static @Nullable Object[] values(@Nullable Object[] row, int[] positions) {
         @Nullable Object[] values = new Object[positions.length];
         for (int i = 0; i < positions.length; i++) {
-            values[i] = row[positions[i]];
+            values[i] = LazyValue.resolve(row[positions[i]]);
         }
         return values;
     }
@@ -403,8 +405,11 @@ public final class ConstraintChecks {
             @Nullable Object[] other,
             int[] positions) {
         for (int position : positions) {
-            Object left = one[position];
-            Object right = other[position];
+            if (LongValue.areSame(one[position], other[position])) {
+                continue;
+            }
+            Object left = LazyValue.resolve(one[position]);
+            Object right = LazyValue.resolve(other[position]);
             SqlType type = table.columns().get(position).type();
             boolean same =
                     left == null || right == null
@@ -425,6 +430,7 @@ public final class ConstraintChecks {
             int[] positions) {
         for (int position : positions) {
             if (!KeyEncoding.isExact(table.columns().get(position).type())
+                    && !LongValue.areSame(one[position], other[position])
                     && !DuplicateKey.shown(table, position, one, SessionFormat.DEFAULT)
                             .equals(
                                     DuplicateKey.shown(

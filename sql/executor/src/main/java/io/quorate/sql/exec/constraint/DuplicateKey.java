@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.txn.api.DuplicateError;
@@ -31,7 +32,7 @@ public record DuplicateKey(
         TableDescriptor table = rows.table();
         @Nullable Object[] row =
                 index.equals(table.primary())
-                        ? rows.decode(key, value)
+                        ? rows.decodePrimaryKey(key, value)
                         : rows.decodeEntry(index, key, value);
         return error(table, index, row, format, schema);
     }
@@ -123,7 +124,7 @@ public record DuplicateKey(
 
     public static String shown(
             TableDescriptor table, int position, @Nullable Object[] row, SessionFormat format) {
-        Object value = row[position];
+        Object value = LazyValue.resolve(row[position]);
         return value == null
                 ? "null"
                 : TypeText.encode(table.columns().get(position).type(), value, format);

@@ -8,6 +8,7 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.nested.RowStore;
 import io.quorate.sql.nested.TriggerCall;
+import io.quorate.sql.type.LazyValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -96,7 +97,9 @@ public final class TriggerQueue {
 
         private void capture(@Nullable RowStore store, @Nullable Object @Nullable [] row) {
             if (store != null && row != null) {
-                store.add(Arrays.copyOf(row, table.visibleColumns().size()));
+                @Nullable Object[] copy = new Object[table.visibleColumns().size()];
+                Arrays.setAll(copy, position -> LazyValue.resolve(row[position]));
+                store.add(copy);
             }
         }
 

@@ -60,6 +60,9 @@ record CachedColumns(
         RowColumns decoder = new RowColumns(lackingKeyTypes, lacking, rows);
         try {
             for (int row = 0; row < rows; row++) {
+                if (decoder.longBytesOf(values[row]) > 0) {
+                    return this;
+                }
                 decoder.set(row, keys[row], values[row]);
             }
             for (int i = 0; i < lacking.size(); i++) {

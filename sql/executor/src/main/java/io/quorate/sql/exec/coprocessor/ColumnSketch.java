@@ -2,6 +2,7 @@ package io.quorate.sql.exec.coprocessor;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.encoding.KeyEncoding;
@@ -34,6 +35,11 @@ final class ColumnSketch {
             // Equal neighbours are common, and cheaper to compare than to hash.
             String last = null;
             for (int row = 0; row < rows; row++) {
+                LazyValue unread = column.unread(row);
+                if (unread != null) {
+                    sketch.update(unread.hash().toByteArray());
+                    continue;
+                }
                 Object value = column.get(row);
                 if (value != null && (last == null || !last.equals(value))) {
                     update(type, value);

@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.RowPrograms.Memo;
 import io.quorate.region.api.RowPrograms.Recall;
 import io.quorate.region.api.RowPrograms.Run;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Puts the number of rows that a run was given before its result, for EXPLAIN ANALYZE.
@@ -22,6 +23,11 @@ final class CountingRun implements Run {
     @Override
     public boolean readsKeys() {
         return run.readsKeys();
+    }
+
+    @Override
+    public void readAttachedWith(Function<ByteSlice, @Nullable ByteSlice> reader) {
+        run.readAttachedWith(reader);
     }
 
     @Override

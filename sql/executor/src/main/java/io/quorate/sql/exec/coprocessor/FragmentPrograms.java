@@ -6,7 +6,12 @@ import io.quorate.common.memory.MemoryPool;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.row.LongValueReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Runs fragments at the regions of a node.
 public final class FragmentPrograms implements RowPrograms {
@@ -38,6 +43,15 @@ public final class FragmentPrograms implements RowPrograms {
     /// The same program, whose results also tell [FragmentResult#keysRead].
     public static ByteSlice counting(ByteSlice program) {
         return ByteSlice.of(CountingRun.MARKER).concat(program);
+    }
+
+    /// Returns a reader of long values over a region's attached keys.
+    static LongValueReader longValues(Function<ByteSlice, @Nullable ByteSlice> attached) {
+        return new LongValueReader(keys -> {
+            List<@Nullable ByteSlice> pieces = new ArrayList<>(keys.size());
+            keys.forEach(key -> pieces.add(attached.apply(key)));
+            return pieces;
+        });
     }
 
     private Run open(ByteSlice program) {

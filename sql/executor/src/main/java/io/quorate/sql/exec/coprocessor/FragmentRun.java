@@ -20,6 +20,7 @@ import io.quorate.sql.vector.Column;
 import io.quorate.sql.vector.PackedColumn;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a fragment over a page of rows, batch by batch.
@@ -31,6 +32,9 @@ final class FragmentRun implements RowPrograms.Run {
 
     /// A batch ends with about as many bytes of stored rows, and a page with as many bytes of result rows.
     static final long BYTES_MAX = 1L << 20;
+
+    /// A row with more bytes of long values is left to the gateway, which can wait for memory.
+    static final long LONG_BYTES_MAX = 16L << 20;
 
     /// Wider rows are not cached by a scan that returns them all: sending them costs more than reading them.
     private static final int EXPORTED_ROW_BYTES_MAX = 256;
@@ -197,13 +201,28 @@ final class FragmentRun implements RowPrograms.Run {
     }
 
     @Override
+    public void readAttachedWith(Function<ByteSlice, @Nullable ByteSlice> reader) {
+        columns.readLongValuesWith(FragmentPrograms.longValues(reader));
+    }
+
+    @Override
     public boolean take(ByteSlice key, ByteSlice value) {
+        long longBytes = columns.longBytesOf(value);
+        if (longBytes > 0) {
+            memoRows = -1;
+        }
+        if (longBytes > LONG_BYTES_MAX) {
+            // Earlier rows may already satisfy a LIMIT.
+            finishRows();
+            hasGivenUp |= wantsMore;
+            return false;
+        }
         if (memoRows >= 0) {
             memoRows = memoRows == 0 || batchRows > 0 ? memoRows + 1 : -1;
             storedKeys[batchRows] = key;
             storedValues[batchRows] = value;
         }
-        long bytes = columns.bytesOf(key, value);
+        long bytes = columns.bytesOf(key, value) + longBytes;
         batchBytes += bytes;
 
         if (bytes >= BYTES_MAX) {
@@ -212,7 +231,9 @@ final class FragmentRun implements RowPrograms.Run {
             counted(() -> {
                 columns.set(batchRows++, key, value);
                 for (Column column : columns.columns()) {
-                    StatementMemory.pin(ValueSize.estimate(column.get(batchRows - 1)));
+                    if (column.unread(batchRows - 1) == null) {
+                        StatementMemory.pin(ValueSize.estimate(column.get(batchRows - 1)));
+                    }
                 }
 
                 return computeBatch();

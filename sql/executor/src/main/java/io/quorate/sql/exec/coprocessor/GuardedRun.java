@@ -5,6 +5,7 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.region.api.RowPrograms.Memo;
 import io.quorate.region.api.RowPrograms.Recall;
 import io.quorate.region.api.RowPrograms.Run;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,13 @@ final class GuardedRun implements Run {
     @Override
     public boolean readsKeys() {
         return run != null && run.readsKeys();
+    }
+
+    @Override
+    public void readAttachedWith(Function<ByteSlice, @Nullable ByteSlice> reader) {
+        if (run != null) {
+            run.readAttachedWith(reader);
+        }
     }
 
     @Override

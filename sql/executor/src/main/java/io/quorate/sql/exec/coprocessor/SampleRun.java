@@ -4,13 +4,18 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.row.LongValue;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.RowColumns;
+import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.vector.Column;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Takes a sample of a page of rows, and sketches their columns. [SampledRows] puts the results of many pages
 /// together.
@@ -18,6 +23,9 @@ import java.util.SplittableRandom;
 /// Each row draws a lot, and those with the smallest are kept: so a row is in the sample of all pages with the same
 /// chance, however many rows each page has (bottom-k sampling).
 public final class SampleRun implements RowPrograms.Run {
+    /// A longer value is not read. The sample has one of this length plus one in its place.
+    public static final int VALUE_BYTES_MAX = 256 << 10;
+
     private static final int BATCH_ROWS = 128;
 
     /// Of the rows that are kept.
@@ -66,10 +74,19 @@ public final class SampleRun implements RowPrograms.Run {
         lotEnd = output.lotEnd();
     }
 
+    public void readLongValuesWith(LongValueReader reader) {
+        columns.readLongValuesWith(reader);
+    }
+
     /// The first one makes that pages draw different lots.
     @Override
     public boolean readsKeys() {
         return true;
+    }
+
+    @Override
+    public void readAttachedWith(Function<ByteSlice, @Nullable ByteSlice> reader) {
+        readLongValuesWith(FragmentPrograms.longValues(reader));
     }
 
     @Override
@@ -78,8 +95,16 @@ public final class SampleRun implements RowPrograms.Run {
             chance = new SplittableRandom(seed ^ key.hashCode());
         }
         columns.set(batchRows, key, value);
-        lots[batchRows] = chance.nextLong();
-        bytes[batchRows] = columns.bytesOf(key, value);
+        long longBytes = columns.longBytesOf(value);
+        if (longBytes > VALUE_BYTES_MAX) {
+            for (Column column : columns.columns()) {
+                longBytes -= unreadBytes(column, batchRows);
+            }
+        }
+        // A row that is still too large for the sample is only counted.
+        boolean fits = longBytes <= FragmentRun.LONG_BYTES_MAX;
+        lots[batchRows] = fits ? chance.nextLong() : Long.MAX_VALUE;
+        bytes[batchRows] = columns.bytesOf(key, value) + (fits ? (int) longBytes : 0);
         batchBytes += bytes[batchRows];
         batchRows++;
         rowsRead++;
@@ -87,6 +112,15 @@ public final class SampleRun implements RowPrograms.Run {
             finishBatch();
         }
         return true;
+    }
+
+    /// Returns by how many bytes a value is longer than its substitute; 0 if it needs or has none.
+    private static int unreadBytes(Column column, int row) {
+        TypeKind kind = column.type().kind();
+        return (kind == TypeKind.BYTEA || kind == TypeKind.TEXT || kind == TypeKind.VARCHAR)
+                        && column.unread(row) instanceof LongValue value
+                ? Math.max(0, value.length() - (VALUE_BYTES_MAX + 1))
+                : 0;
     }
 
     private void finishBatch() {
@@ -115,7 +149,13 @@ public final class SampleRun implements RowPrograms.Run {
         Column[] from = columns.columns();
         for (int i = 0; i < from.length; i++) {
             kept[i + 1].reserve(place + 1);
-            kept[i + 1].copy(place, from[i], row);
+            if (unreadBytes(from[i], row) == 0) {
+                kept[i + 1].copy(place, from[i], row);
+            } else if (from[i].type().kind() == TypeKind.BYTEA) {
+                kept[i + 1].set(place, ByteSlice.wrap(new byte[VALUE_BYTES_MAX + 1]));
+            } else {
+                kept[i + 1].set(place, "0".repeat(VALUE_BYTES_MAX + 1));
+            }
         }
     }
 

@@ -24,6 +24,7 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.ReferencedPartitions;
 import io.quorate.sql.plan.TableKeys;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.encoding.TypeText;
@@ -654,7 +655,7 @@ final class ConstraintChecker {
         return value != null
                 && !ConstraintChecks.differ(
                         rows.table(),
-                        rows.decode(row.rowKey(), value),
+                        rows.decodeLazily(row.rowKey(), value, LongValueReader.of(statement)),
                         row.row(),
                         row.reference().positions());
     }

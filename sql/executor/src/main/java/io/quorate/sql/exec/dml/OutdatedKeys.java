@@ -60,7 +60,8 @@ final class OutdatedKeys {
             IndexDescriptor index,
             List<PlanNode.GeneratedColumn> expressions,
             Frame frame) {
-        @Nullable Object[] row = rows.decode(stored.key(), stored.value());
+        @Nullable Object[] row =
+                rows.decodeLazily(stored.key(), stored.value(), frame.run().longValues());
         try {
             expressions.forEach(each -> row[each.position()] = frame.evaluate(each.value(), row));
         } catch (QuorateException error) {

@@ -102,7 +102,7 @@ final class Rechecker {
             }
             @Nullable Object[] current = evaluate(plan, row, versions, frame);
             if (current != null) {
-                requireRoutinesAgree(withVersions(plan, row, versions));
+                requireRoutinesAgree(withVersions(plan, row, versions, frame));
             }
             return current;
         });
@@ -135,7 +135,7 @@ final class Rechecker {
             RecheckPlan plan, @Nullable Object[] outdated, List<KeyValue> versions, Frame frame) {
         RecheckPlan.Planned planned = plannedFor(plan, frame);
         Check.that(outdated.length == planned.values().size(), "a plan keeps its query's columns");
-        @Nullable Object[] row = withVersions(plan, outdated, versions);
+        @Nullable Object[] row = withVersions(plan, outdated, versions, frame);
         for (Scalar condition : planned.conditions()) {
             if (!frame.passes(condition, row)) {
                 return null;
@@ -145,10 +145,10 @@ final class Rechecker {
     }
 
     private static @Nullable Object[] withVersions(
-            RecheckPlan plan, @Nullable Object[] outdated, List<KeyValue> versions) {
+            RecheckPlan plan, @Nullable Object[] outdated, List<KeyValue> versions, Frame frame) {
         @Nullable Object[] row = outdated;
         for (int i = 0; i < versions.size(); i++) {
-            row = RowArrays.joined(row, decode(plan.tables().get(i), versions.get(i)));
+            row = RowArrays.joined(row, decode(plan.tables().get(i), versions.get(i), frame));
         }
         return row;
     }
@@ -170,16 +170,20 @@ final class Rechecker {
     }
 
     /// Returns a stored row as the scan would, followed by its key.
-    private static @Nullable Object[] decode(Rel.Scan scan, KeyValue version) {
+    private static @Nullable Object[] decode(Rel.Scan scan, KeyValue version, Frame frame) {
         TableTree tree = scan.tree();
         if (tree == null) {
-            return TableScanOperator.decode(
-                    new TableRows((TableDescriptor) scan.relation()), true, version);
+            return TableScanOperator.decodeLazily(
+                    new TableRows((TableDescriptor) scan.relation()), true, version, frame);
         }
         TableTree.Member member = tree.memberOf(version.key());
         @Nullable Object[] row = new Object[tree.root().columns().size() + 1];
+        frame.run().wideTargets().note(version.key(), version.value());
         TreeWriter.copyBack(
-                member, new TableRows(member.table()).decode(version.key(), version.value()), row);
+                member,
+                TableScanOperator.decodeLazily(
+                        new TableRows(member.table()), false, version, frame),
+                row);
         row[row.length - 1] = version.key();
         return row;
     }

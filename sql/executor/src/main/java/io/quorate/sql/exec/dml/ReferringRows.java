@@ -197,7 +197,9 @@ final class ReferringRows {
     private @Nullable Group groupOf(Source source, ByteSlice key, ByteSlice value) {
         TableKeys.Reference reference = dependent.reference();
         @Nullable Object[] values =
-                ConstraintChecks.values(source.columns().decode(key, value), source.positions());
+                ConstraintChecks.values(
+                        source.columns().decode(key, value, frame.run().longValues()),
+                        source.positions());
         return !GroupKey.hasNull(values) && reference.coerce(values, frame.call().format())
                 ? byReferencedKey.get(reference.keyOf(values))
                 : null;

@@ -130,7 +130,7 @@ final class RowTriggers {
                     return null;
                 }
                 for (int i = 0; i < visible.size(); i++) {
-                    row[slots.applyAsInt(i)] = ((TypedDatum) result.get(i)).value();
+                    row[slots.applyAsInt(i)] = ((TypedDatum) result.get(i)).unresolved();
                 }
                 check.accept(trigger, row);
             }

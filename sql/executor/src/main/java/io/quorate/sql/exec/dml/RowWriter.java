@@ -21,7 +21,8 @@ import io.quorate.sql.exec.runtime.NestedChanges;
 import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.IndexRecords;
-import io.quorate.sql.row.RowVersions;
+import io.quorate.sql.row.LongReference;
+import io.quorate.sql.row.LongValue;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.Types;
@@ -49,6 +50,7 @@ final class RowWriter implements TableWriter {
     private final EntryWriter entries;
     private final SecondaryIndexWriter[] indexes;
     private final Consumer<ByteSlice> freedKeys;
+    private final PieceWriter pieces;
 
     // The buffers in which each new row, and each of its columns, is encoded.
     private final ByteWriter encodedRow = new ByteWriter(64);
@@ -78,6 +80,7 @@ final class RowWriter implements TableWriter {
         this.statement = frame.context().statement();
         this.capture = frame.context().captureOf(table);
         this.freedKeys = freedKeys;
+        pieces = new PieceWriter(frame);
         entries = new EntryWriter(changed, frame, freedKeys);
         indexes = new SecondaryIndexWriter[table.secondary().size()];
         for (int i = 0; i < indexes.length; i++) {
@@ -141,11 +144,31 @@ final class RowWriter implements TableWriter {
     @Override
     public ByteSlice checkUpdate(
             ByteSlice oldKey, @Nullable Object[] oldRow, @Nullable Object[] newRow) {
-        computeStored(newRow);
+        for (PlanNode.GeneratedColumn column : changed.generated()) {
+            if (!column.hidden()) {
+                newRow[column.position()] =
+                        keepsLongInputs(column, oldRow, newRow)
+                                ? oldRow[column.position()]
+                                : frame.evaluate(column.value(), newRow);
+            }
+        }
         checkRow(newRow, BoundCheck.Kind.UPDATE_POLICY);
         ByteSlice newKey = table.hasHiddenRowId() ? oldKey : newKey(newRow);
         computeIndexed(oldKey, oldRow, newKey, newRow);
         return newKey;
+    }
+
+    /// Whether a generated column has a long value among its inputs, and an update changes none of them.
+    private static boolean keepsLongInputs(
+            PlanNode.GeneratedColumn column, @Nullable Object[] oldRow, @Nullable Object[] newRow) {
+        boolean hasLongInput = false;
+        for (int input : column.inputs()) {
+            if (!LongValue.areSame(oldRow[input], newRow[input])) {
+                return false;
+            }
+            hasLongInput |= oldRow[input] instanceof LongValue;
+        }
+        return hasLongInput;
     }
 
     @Override
@@ -265,7 +288,8 @@ final class RowWriter implements TableWriter {
 
     @Override
     public @Nullable Object[] decode(ByteSlice key, ByteSlice value) {
-        return rows.decode(key, value);
+        frame.run().wideTargets().note(key, value);
+        return rows.decodeLazily(key, value, frame.run().longValues());
     }
 
     @Override
@@ -335,6 +359,7 @@ final class RowWriter implements TableWriter {
         } else {
             statement.insert(key, value, entries.duplicate(table.primary(), row));
         }
+        pieces.replace(key, List.of());
         for (SecondaryIndexWriter index : indexes) {
             index.insert(key, row, absent);
         }
@@ -355,7 +380,7 @@ final class RowWriter implements TableWriter {
     /// Encodes a row that is being written, and sets its system columns for RETURNING.
     private ByteSlice newVersion(ByteSlice key, @Nullable Object[] row) {
         long writer = writerId(rows.readsSystemColumns());
-        ByteSlice value = rows.rowValue(row, writer, encodedRow, encodedColumn);
+        ByteSlice value = rows.rowValue(row, writer, pieces.collector(), encodedRow, encodedColumn);
         if (value.length() > BUFFER_BYTES_MAX) {
             encodedRow.reset(64);
             encodedColumn.reset(32);
@@ -445,6 +470,7 @@ final class RowWriter implements TableWriter {
         for (SecondaryIndexWriter index : indexes) {
             index.delete(key, row);
         }
+        pieces.delete(key, row);
         statement.delete(key);
         freedKeys.accept(key);
         frame.context().call().noteRowMove(key, null);
@@ -476,6 +502,7 @@ final class RowWriter implements TableWriter {
             capture.updating(oldKey, oldRow, keyChange(oldKey, oldRow, newKey, newRow).freed());
         }
         if (!oldKey.equals(newKey)) {
+            pieces.delete(oldKey, oldRow);
             statement.delete(oldKey);
             statement.noteLeaving(oldKey);
             freedKeys.accept(oldKey);
@@ -517,9 +544,12 @@ final class RowWriter implements TableWriter {
         KeyChange keys = keyChange(oldKey, oldRow, newKey, newRow);
         ByteSlice newValue = newVersion(newKey, newRow);
         if (oldKey.equals(newKey)) {
+            List<LongReference> stored = pieces.storedIn(oldKey, oldRow);
             statement.put(newKey, newValue);
+            pieces.replace(newKey, stored);
         } else {
             statement.insert(newKey, newValue, entries.duplicate(table.primary(), newRow));
+            pieces.replace(newKey, List.of());
             statement.noteMove(oldKey, newKey);
             frame.context().call().noteRowMove(oldKey, newKey);
         }
@@ -545,7 +575,8 @@ final class RowWriter implements TableWriter {
         if (statement.isWrittenByNested(key)) {
             statement.showNestedWrites();
             ByteSlice latest = frame.run().latest().get(key);
-            if (latest == null || !rows.rowValue(row).equals(RowVersions.withoutWriter(latest))) {
+            if (latest == null
+                    || !rows.fingerprint(row).equals(rows.fingerprint(decode(key, latest)))) {
                 throw NestedChanges.alreadyModified(verb);
             }
         }

@@ -220,8 +220,8 @@ final class TargetRows implements AutoCloseable {
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
         if (value != null) {
             targets.rows.add(
-                    TableScanOperator.decode(
-                            scan.table(), scan.withKey(), new KeyValue(key, value)));
+                    TableScanOperator.decodeLazily(
+                            scan.table(), scan.withKey(), new KeyValue(key, value), frame));
         }
         return targets;
     }

@@ -17,10 +17,12 @@ import io.quorate.sql.function.Implementation;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.Subplan;
 import io.quorate.sql.type.Coercion;
+import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.Datums;
+import io.quorate.sql.vector.Column;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +64,9 @@ public final class ExpressionCompiler {
             }
             case Expr.ColumnRef column -> {
                 int slot = column.slot();
-                yield (frame, row) -> row[slot];
+                yield Column.isNumber(column.type())
+                        ? (frame, row) -> row[slot]
+                        : (frame, row) -> LazyValue.resolve(row[slot]);
             }
             case Expr.Correlated correlated -> {
                 int index = correlated.index();

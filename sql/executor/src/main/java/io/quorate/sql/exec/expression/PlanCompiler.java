@@ -193,7 +193,10 @@ public final class PlanCompiler {
             case PlanNode.MergeAppend _ -> {}
             case PlanNode.Insert insert -> insert(insert);
             case PlanNode.Update update -> update(update);
-            case PlanNode.Delete delete -> table(delete.table()).scalars(delete.returning());
+            case PlanNode.Delete delete -> {
+                batching.addChangeInput(delete.input());
+                table(delete.table()).scalars(delete.returning());
+            }
             case PlanNode.Merge merge -> merge(merge);
             // Runs only at the regions, which compile the fragment.
             case PlanNode.PartialAggregate _ -> {}
@@ -329,6 +332,7 @@ public final class PlanCompiler {
     }
 
     private void update(PlanNode.Update update) {
+        batching.addChangeInput(update.input());
         table(update.table()).scalars(update.values()).scalars(update.returning());
         if (BatchingRules.usesSessionState(update.values())
                 && BatchingRules.observesRows(update.table(), Event.UPDATE, update.returning())) {
@@ -337,6 +341,7 @@ public final class PlanCompiler {
     }
 
     private void merge(PlanNode.Merge merge) {
+        batching.addChangeInput(merge.input());
         table(merge.table()).scalars(merge.returning());
         for (PlanNode.MergeBranch branch : merge.branches()) {
             scalar(branch.condition());
@@ -370,6 +375,7 @@ public final class PlanCompiler {
         if (visited.add(table.keys())) {
             for (TableKeys.Dependent dependent : table.keys().dependents()) {
                 if (searches.add(dependent.rows())) {
+                    batching.addChangeInput(dependent.rows());
                     node(dependent.rows());
                 }
                 table(dependent.table())

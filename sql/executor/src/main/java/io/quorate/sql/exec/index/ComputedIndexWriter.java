@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.IndexRecords;
+import io.quorate.sql.row.LongValue;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.encoding.ValueEncoding;
@@ -185,9 +186,11 @@ final class ComputedIndexWriter implements SecondaryIndexWriter {
         for (int at = positions.nextSetBit(0); at >= 0; at = positions.nextSetBit(at + 1)) {
             Object before = oldRow[at];
             Object after = newRow[at];
-            if (before != after
+            if (!LongValue.areSame(before, after)
                     && (before == null
                             || after == null
+                            || before instanceof LongValue
+                            || after instanceof LongValue
                             || !storedForm(at, before).equals(storedForm(at, after)))) {
                 return false;
             }

@@ -18,6 +18,7 @@ import io.quorate.sql.exec.scan.RowDecoder;
 import io.quorate.sql.exec.scan.ScanCounts;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.LongReference;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.ValueSize;
 import java.util.ArrayDeque;
@@ -114,6 +115,7 @@ public final class LookupJoinOperator implements Operator {
         this.reader = new IndexReader(table, node.access(), indexOnly, frame);
         this.decoder =
                 new RowDecoder(
+                        node,
                         table,
                         indexOnly ? node.access().index() : null,
                         node.withKey(),
@@ -249,7 +251,9 @@ public final class LookupJoinOperator implements Operator {
 
     private @Nullable Object @Nullable [] decode(Match match, KeyValue stored) {
         @Nullable Object[] row = match.decoded != null ? match.decoded : decoder.decode(stored);
-        if (node.filter() == null && stored.value().length() <= DECODED_BYTES_MAX) {
+        if (node.filter() == null
+                && stored.value().length() <= DECODED_BYTES_MAX
+                && !LongReference.areIn(stored.value())) {
             match.decoded = row;
         }
         return row;

@@ -9,6 +9,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.row.IndexRecords;
+import io.quorate.sql.row.LongReference;
+import io.quorate.sql.row.LongValueWriter;
 import io.quorate.sql.row.TableRows;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
@@ -32,6 +34,7 @@ public final class TableLoad {
     private final Supplier<Timestamp> timestamps;
     private final Index primary;
     private final List<Index> secondary = new ArrayList<>();
+    private final LongValueWriter longValues;
     private final ByteWriter valueBuffer = new ByteWriter();
     private final ByteWriter columnBuffer = new ByteWriter();
 
@@ -57,7 +60,9 @@ public final class TableLoad {
             KeySink sink,
             Workspace workspace,
             Duplicates duplicates,
-            Supplier<Timestamp> timestamps) {
+            Supplier<Timestamp> timestamps,
+            int longValueBytesMin) {
+        longValues = new LongValueWriter(longValueBytesMin);
         this.rows = rows;
         this.sink = sink;
         this.workspace = workspace;
@@ -84,8 +89,8 @@ public final class TableLoad {
     /// @param writer its `xmin`
     /// @param line where it came from, for errors
     public void add(ByteSlice key, @Nullable Object[] row, long writer, long line) {
-        ByteSlice value = rows.rowValue(row, writer, valueBuffer, columnBuffer);
-        rowBytes += (long) key.length() + value.length();
+        ByteSlice value = rows.rowValue(row, writer, longValues, valueBuffer, columnBuffer);
+        rowBytes += key.length() + LongReference.wholeBytes(value);
         int order = lastKey == null ? -1 : key.compareTo(lastKey);
         if (order == 0) {
             throw duplicates.of(primary.descriptor, row, line);
@@ -98,7 +103,20 @@ public final class TableLoad {
             }
             primary.sorter().add(key, value, new Object[] {line});
         }
+        if (!longValues.references().isEmpty()) {
+            longValues.writePieces(
+                    key, List.of(), (pieceKey, piece) -> addPiece(pieceKey, piece, line));
+        }
         addEntries(key, row, line);
+    }
+
+    private void addPiece(ByteSlice key, ByteSlice piece, long line) {
+        if (lastKey == null) {
+            primary.sorter().add(key, piece, new Object[] {line});
+        } else {
+            sink.sendIfFull();
+            sink.add(key, piece, primary.fromEntry);
+        }
     }
 
     /// The unsent rows are sorted with the rest, so that the pages of a load in random order do not overlap.
@@ -218,7 +236,9 @@ public final class TableLoad {
         }
 
         private @Nullable Object[] decode(ByteSlice key, ByteSlice value) {
-            return isPrimary ? rows.decode(key, value) : rows.decodeEntry(descriptor, key, value);
+            return isPrimary
+                    ? rows.decodePrimaryKey(key, value)
+                    : rows.decodeEntry(descriptor, key, value);
         }
 
         private @Nullable Object[] told(@Nullable Object[] notes) {

@@ -20,6 +20,7 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
@@ -247,7 +248,7 @@ public final class ChangeBatch {
             if (numbers[i] >= 0 && !change.unchanged().get(numbers[i])) {
                 parameters[i] = decode(positions[i], values.get(numbers[i]));
             } else if (oldRow != null) {
-                parameters[i] = oldRow[positions[i]];
+                parameters[i] = LazyValue.resolve(oldRow[positions[i]]);
             } else if (numbers[i] >= 0) {
                 throw new QuorateException(
                                 ErrorCode.DATA_EXCEPTION,

@@ -12,7 +12,9 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.AccessMethod;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.StatementAccess;
@@ -114,7 +116,9 @@ final class RowFinder {
                 for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
                     Cancellation.step();
                     KeyValue row = rowOf(entry, statement);
-                    if (matches(rows.decode(row.key(), row.value()))) {
+                    if (matches(
+                            rows.decodeLazily(
+                                    row.key(), row.value(), LongValueReader.of(statement)))) {
                         return row;
                     }
                 }
@@ -141,7 +145,7 @@ final class RowFinder {
         }
 
         private @Nullable ByteSlice stored(@Nullable Object[] row, int position) {
-            Object value = row[position];
+            Object value = LazyValue.resolve(row[position]);
             if (value == null) {
                 return null;
             }

@@ -73,6 +73,14 @@ public final class RowOperators {
             this.node = node;
             this.expressions = frame.evaluators(node.expressions());
             this.frame = frame;
+            if (frame.run().batching().isLazy(node)) {
+                for (int i = 0; i < expressions.length; i++) {
+                    if (node.expressions().get(i).expr() instanceof Expr.ColumnRef column) {
+                        int slot = column.slot();
+                        expressions[i] = (_, row) -> row[slot];
+                    }
+                }
+            }
         }
 
         @Override

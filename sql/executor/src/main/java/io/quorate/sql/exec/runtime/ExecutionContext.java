@@ -14,6 +14,7 @@ import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.row.LongValueWriter;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.function.IntSupplier;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param captured takes the changes of published tables; null where there is no session
 /// @param usage counts scans and changed rows. Only a session's is read, so the gateway counts for its stages
 /// @param clusterVersion the active one, which limits what is sent to other nodes
+/// @param longValueBytesMin the length from which a written value gets keys of its own
 public record ExecutionContext(
         StatementAccess statement,
         @Nullable Object[] parameters,
@@ -47,7 +49,8 @@ public record ExecutionContext(
         IndexBackpressure backpressure,
         @Nullable CapturedChanges captured,
         UsageTally usage,
-        int clusterVersion) {
+        int clusterVersion,
+        int longValueBytesMin) {
     public InternalTransaction transaction() {
         return statement.transaction();
     }
@@ -88,7 +91,8 @@ public record ExecutionContext(
                 IndexBackpressure.NONE,
                 null,
                 new UsageTally(),
-                VersionRange.SUPPORTED.oldest());
+                VersionRange.SUPPORTED.oldest(),
+                LongValueWriter.NEVER);
     }
 
     public ExecutionContext withoutDeferral() {
@@ -107,7 +111,8 @@ public record ExecutionContext(
                 backpressure,
                 captured,
                 usage,
-                clusterVersion);
+                clusterVersion,
+                longValueBytesMin);
     }
 
     ExecutionContext withStatement(StatementAccess other) {
@@ -126,6 +131,7 @@ public record ExecutionContext(
                 backpressure,
                 captured,
                 usage,
-                clusterVersion);
+                clusterVersion,
+                longValueBytesMin);
     }
 }

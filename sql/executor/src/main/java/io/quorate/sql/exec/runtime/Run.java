@@ -9,6 +9,7 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Footprint;
 import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.txn.internal.StatementAccess;
 import io.quorate.txn.internal.TxnStatement.InternalView;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,8 @@ public final class Run {
     private @Nullable InternalView view;
 
     private boolean mayStopEarly;
+    private final LongValueReader longValues;
+    private final WideTargets wideTargets;
 
     /// @param checks shared by the runs that make up one statement
     public Run(
@@ -45,6 +48,8 @@ public final class Run {
         this.operators = operators;
         this.checks = checks;
         this.several = several;
+        longValues = LongValueReader.of(context.statement());
+        wideTargets = new WideTargets();
     }
 
     /// For a statement with several changes, none of which sees what another wrote.
@@ -128,6 +133,14 @@ public final class Run {
 
     public ExecutionContext context() {
         return context;
+    }
+
+    public LongValueReader longValues() {
+        return longValues;
+    }
+
+    public WideTargets wideTargets() {
+        return wideTargets;
     }
 
     /// The constraint checks that wait for the end of the statement.

@@ -193,6 +193,11 @@ final class SeveralChanges implements StatementAccess {
     // The rest is forwarded.
 
     @Override
+    public List<@Nullable ByteSlice> getAttached(List<ByteSlice> keys) {
+        return statement.getAttached(keys);
+    }
+
+    @Override
     public InternalTransaction transaction() {
         return statement.transaction();
     }

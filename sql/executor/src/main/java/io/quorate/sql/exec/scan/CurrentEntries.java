@@ -5,6 +5,7 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.value.HeapSize;
 import java.util.ArrayDeque;
@@ -22,6 +23,7 @@ import java.util.Set;
 final class CurrentEntries {
     private final IndexDescriptor index;
     private final TableRows plainColumns;
+    private final LongValueReader longValues;
     private final boolean hasExpression;
 
     /// The entries whose rows are being fetched, in their order.
@@ -34,7 +36,8 @@ final class CurrentEntries {
 
     private record Entry(ByteSlice key, ByteSlice rowKey) {}
 
-    CurrentEntries(TableDescriptor table, IndexDescriptor index) {
+    CurrentEntries(TableDescriptor table, IndexDescriptor index, LongValueReader longValues) {
+        this.longValues = longValues;
         this.index = index;
         BitSet plain = new BitSet();
         boolean anyHidden = false;
@@ -59,7 +62,7 @@ final class CurrentEntries {
             entry = fetching.remove();
         }
         if (!plainColumns.hasPlainColumnsOf(
-                index, entry.key(), plainColumns.decode(row.key(), row.value()))) {
+                index, entry.key(), plainColumns.decode(row.key(), row.value(), longValues))) {
             return false;
         }
         if (!hasExpression) {

@@ -12,6 +12,7 @@ import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.row.LongReference;
 import io.quorate.sql.vector.Column;
 import io.quorate.txn.api.Transaction.RowCursor;
 import java.util.List;
@@ -145,8 +146,12 @@ public final class GatherOperator implements Operator {
                                 found.key().successor(),
                                 TableScanOperator.rangeOf(localScan()).end());
             }
-            @Nullable Object[] values = TableScanOperator.decode(node.scan().table(), false, found);
+            @Nullable Object[] values =
+                    TableScanOperator.decodeLazily(node.scan().table(), false, found, frame);
             if (frame.passes(node.scan().filter(), values)) {
+                if (LongReference.areIn(found.value())) {
+                    frame.run().longValues().load(values);
+                }
                 probedRows++;
                 return values;
             }

@@ -178,7 +178,8 @@ public final class IndexReader {
         ByteSlice rowKey = rows.rowKeyOf(access.index(), entry.key(), entry.value());
         if (access.checksEntries()) {
             if (current == null) {
-                current = new CurrentEntries(rows.table(), access.index());
+                current =
+                        new CurrentEntries(rows.table(), access.index(), frame.run().longValues());
             }
             current.add(entry.key(), rowKey);
         }

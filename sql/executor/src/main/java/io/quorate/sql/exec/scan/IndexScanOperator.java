@@ -8,6 +8,7 @@ import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the rows an index leads to.
@@ -15,6 +16,7 @@ public final class IndexScanOperator implements Operator {
     private final PlanNode.IndexScan node;
     private final Frame frame;
     private final RowDecoder decoder;
+    private final LongValuePrefetch prefetch;
     private int expectedRows;
     private final IndexReader reader;
 
@@ -24,12 +26,14 @@ public final class IndexScanOperator implements Operator {
         boolean indexOnly = node.isIndexOnly();
         this.decoder =
                 new RowDecoder(
+                        node,
                         node.table(),
                         indexOnly ? node.access().index() : null,
                         node.withKey(),
                         node.filter(),
                         frame);
         this.reader = new IndexReader(node.table(), node.access(), indexOnly, frame);
+        prefetch = new LongValuePrefetch(decoder, frame.run().longValues());
     }
 
     @Override
@@ -57,7 +61,8 @@ public final class IndexScanOperator implements Operator {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        for (KeyValue found = reader.next(); found != null; found = reader.next()) {
+        Supplier<@Nullable KeyValue> rows = reader::next;
+        for (KeyValue found = prefetch.next(rows); found != null; found = prefetch.next(rows)) {
             IndexAccess.Recheck recheck = reader.recheck();
             @Nullable Object[] row =
                     recheck == null
@@ -72,7 +77,7 @@ public final class IndexScanOperator implements Operator {
 
     @Override
     public long skip(long rows) {
-        if (node.access().recheck() != null) {
+        if (node.access().recheck() != null || prefetch.hasReadAhead()) {
             return Operator.super.skip(rows);
         }
         if (node.filter() == null && node.access().kind() == IndexAccess.Kind.RANGES) {
@@ -91,6 +96,7 @@ public final class IndexScanOperator implements Operator {
 
     @Override
     public void close() {
+        prefetch.clear();
         reader.close();
     }
 }

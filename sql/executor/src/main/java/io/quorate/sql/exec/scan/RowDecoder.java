@@ -8,9 +8,15 @@ import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.row.LongReference;
+import io.quorate.sql.row.LongValue;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.LazyValue;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +30,11 @@ public final class RowDecoder {
     private final @Nullable Scalar condition;
     private final @Nullable Evaluator filter;
     private final Frame frame;
+    private final LongValueReader longValues;
+
+    /// Whether the rows keep a [LongValue] in the place of each long value.
+    private final boolean isLazy;
+
     private int cutOffSlot;
     private @Nullable Predicate<@Nullable Object> cutOff;
 
@@ -34,9 +45,11 @@ public final class RowDecoder {
     private boolean hasRejected;
     private boolean isDivided;
 
+    /// @param scan the node that returns the rows; null if they always need their long values
     /// @param covering the index whose entries are read in place of rows
     /// @param withKey whether the row's key follows its columns
     public RowDecoder(
+            @Nullable PlanNode scan,
             TableRows table,
             @Nullable IndexDescriptor covering,
             boolean withKey,
@@ -50,6 +63,33 @@ public final class RowDecoder {
         width = table.table().columns().size() + (withKey ? 1 : 0);
         filter = frame.optionalEvaluator(condition);
         early = table;
+        longValues = frame.run().longValues();
+        isLazy = withKey && scan != null && frame.run().batching().isLazy(scan);
+    }
+
+    /// Returns the references of a stored row that are worth fetching before it is decoded. There are
+    /// none once a row has been rejected, since this one might be too.
+    List<LongReference> expectedReferences(KeyValue stored) {
+        return isLazy || hasRejected || !hasLongValues(stored)
+                ? List.of()
+                : table.wantedReferences(stored.value());
+    }
+
+    private boolean hasLongValues(KeyValue stored) {
+        return covering == null && LongReference.areIn(stored.value());
+    }
+
+    /// Completes a row that has passed its tests.
+    private @Nullable Object[] accepted(KeyValue stored, @Nullable Object[] row) {
+        if (hasLongValues(stored)) {
+            if (withKey) {
+                frame.run().wideTargets().note(stored.key(), stored.value());
+            }
+            if (!isLazy) {
+                longValues.load(row);
+            }
+        }
+        return row;
     }
 
     public int width() {
@@ -72,21 +112,24 @@ public final class RowDecoder {
         @Nullable Object[] row = tested(stored);
         if (row == null) {
             hasRejected = true;
-        } else if (late != null) {
+            return null;
+        }
+        if (late != null) {
             decodeInto(late, stored, row);
         }
-        return row;
+        return accepted(stored, row);
     }
 
     /// As [#decode], for a row that an inverted index has found and that must pass its recheck first.
     public @Nullable Object @Nullable [] decode(
             KeyValue stored, IndexAccess.Recheck recheck, @Nullable Object[] outer) {
-        @Nullable Object[] row = TableScanOperator.decode(recheck.rows(), withKey, stored);
+        @Nullable Object[] row =
+                TableScanOperator.decodeLazily(recheck.rows(), withKey, stored, frame);
         return frame.passes(
                                 recheck.condition(),
                                 outer.length == 0 ? row : RowArrays.joined(outer, row))
                         && passes(row)
-                ? row
+                ? accepted(stored, row)
                 : null;
     }
 
@@ -143,12 +186,12 @@ public final class RowDecoder {
 
     private boolean passes(@Nullable Object[] row) {
         return (filter == null || filter.holds(frame, row))
-                && (cutOff == null || cutOff.test(row[cutOffSlot]));
+                && (cutOff == null || cutOff.test(LazyValue.resolve(row[cutOffSlot])));
     }
 
     private void decodeInto(TableRows columns, KeyValue stored, @Nullable Object[] row) {
         if (covering == null) {
-            columns.decodeInto(stored.key(), stored.value(), row);
+            columns.decodeInto(stored.key(), stored.value(), longValues, row);
         } else {
             columns.decodeEntryInto(covering, stored.key(), stored.value(), row);
         }

@@ -13,6 +13,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.txn.api.Transaction.RowCursor;
 import java.util.Arrays;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a table in the order of its keys.
@@ -24,6 +25,7 @@ public final class TableScanOperator implements Operator {
 
     private final Frame frame;
     private final RowDecoder decoder;
+    private final LongValuePrefetch prefetch;
     private int expectedRows;
     private @Nullable RowCursor cursor;
 
@@ -36,7 +38,9 @@ public final class TableScanOperator implements Operator {
         this.node = node;
         this.part = part;
         this.frame = frame;
-        this.decoder = new RowDecoder(node.table(), null, node.withKey(), node.filter(), frame);
+        this.decoder =
+                new RowDecoder(node, node.table(), null, node.withKey(), node.filter(), frame);
+        prefetch = new LongValuePrefetch(decoder, frame.run().longValues());
     }
 
     public static KeyRange rangeOf(PlanNode.TableScan node) {
@@ -73,7 +77,8 @@ public final class TableScanOperator implements Operator {
         if (open == null) {
             return null;
         }
-        for (KeyValue found = open.next(); found != null; found = open.next()) {
+        Supplier<@Nullable KeyValue> rows = open::next;
+        for (KeyValue found = prefetch.next(rows); found != null; found = prefetch.next(rows)) {
             Cancellation.step();
             @Nullable Object[] row = decoder.decode(found);
             if (row != null) {
@@ -85,6 +90,9 @@ public final class TableScanOperator implements Operator {
 
     @Override
     public long skip(long rows) {
+        if (prefetch.hasReadAhead()) {
+            return Operator.super.skip(rows);
+        }
         long skipped = 0;
         while (cursor != null && skipped < rows) {
             Cancellation.step();
@@ -97,12 +105,15 @@ public final class TableScanOperator implements Operator {
         return skipped;
     }
 
-    /// The row of a table, followed by its key if asked for.
-    public static @Nullable Object[] decode(TableRows table, boolean withKey, KeyValue found) {
-        @Nullable Object[] row = table.decode(found.key(), found.value());
+    /// Decodes the row of a table with its long values unread, followed by its key if asked for.
+    public static @Nullable Object[] decodeLazily(
+            TableRows table, boolean withKey, KeyValue found, Frame frame) {
+        @Nullable Object[] row =
+                table.decodeLazily(found.key(), found.value(), frame.run().longValues());
         if (!withKey) {
             return row;
         }
+        frame.run().wideTargets().note(found.key(), found.value());
         @Nullable Object[] wider = Arrays.copyOf(row, row.length + 1);
         wider[row.length] = found.key();
         return wider;
@@ -112,6 +123,7 @@ public final class TableScanOperator implements Operator {
     public void close() {
         RowCursor open = cursor;
         cursor = null;
+        prefetch.clear();
         if (open != null) {
             open.close();
         }

@@ -119,7 +119,7 @@ public final class VectorScanOperator implements Operator {
         this.node = node;
         this.frame = frame;
         nearest = Check.present(node.access().nearest(), "the scan is of a vector index");
-        decoder = new RowDecoder(node.table(), null, node.withKey(), node.filter(), frame);
+        decoder = new RowDecoder(null, node.table(), null, node.withKey(), node.filter(), frame);
         distance = VectorEntries.orderingOf(node.access().index()).distance();
         memory = frame.run().workspace().spillable();
     }
@@ -272,7 +272,7 @@ public final class VectorScanOperator implements Operator {
                 columns.or(Exprs.slots(condition.expr()));
             }
             TableRows rows = new TableRows(node.table().table(), columns);
-            rejectedDecoder = new RowDecoder(rows, null, node.withKey(), condition, frame);
+            rejectedDecoder = new RowDecoder(null, rows, null, node.withKey(), condition, frame);
         }
         @Nullable Object[] row = rejectedDecoder.decode(stored);
         return row == null ? null : frame.evaluate(nearest.indexed(), row);

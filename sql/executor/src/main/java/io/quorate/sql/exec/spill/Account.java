@@ -107,7 +107,7 @@ public final class Account implements AutoCloseable {
     }
 
     RowFile newFile() {
-        return newFile(new RowCodec());
+        return newFile(RowCodec.local());
     }
 
     RowFile newFile(RowCodec codec) {

@@ -8,6 +8,9 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonBytes;
 import io.quorate.sql.json.path.JsonPath;
+import io.quorate.sql.row.LongReference;
+import io.quorate.sql.row.LongValue;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -50,9 +53,13 @@ public final class RowCodec {
     private static final int TIMETZ = 15;
     private static final int BITS = 16;
     private static final int TYPED = 17;
+    private static final int LONG_VALUE = 18;
 
     private final List<SqlType> types;
     private final ByteWriter part = new ByteWriter();
+
+    /// The readers that its long values refer to by number; null unless the codec is [#local].
+    private @Nullable List<LongValueReader> readers;
 
     public RowCodec() {
         this(List.of());
@@ -61,6 +68,13 @@ public final class RowCodec {
     /// @param types those of the codec whose rows it reads
     public RowCodec(List<SqlType> types) {
         this.types = new ArrayList<>(types);
+    }
+
+    /// Returns a codec whose rows only it reads. It leaves long values unread.
+    static RowCodec local() {
+        RowCodec codec = new RowCodec();
+        codec.readers = new ArrayList<>(0);
+        return codec;
     }
 
     /// The types that its rows refer to by number.
@@ -123,6 +137,7 @@ public final class RowCodec {
                 putRecord(record, out);
             }
             case TypedValue typed -> putTyped(typed, out);
+            case LongValue stored -> putLongValue(stored, out);
             default ->
                     throw Check.unreachable(
                             "a row has values of SQL types, not " + value.getClass().getName());
@@ -153,12 +168,35 @@ public final class RowCodec {
             case PATH -> JsonPath.parseStored(in.getString());
             case ARRAY -> getArray(in);
             case RECORD -> getRecord(in);
+            case LONG_VALUE ->
+                    new LongValue(
+                            Check.present(readers, "the codec is local").get(in.getVarInt()),
+                            ByteSlice.wrap(in.getBytes().toByteArray()),
+                            LongReference.readAll(in),
+                            in.getVarInt(),
+                            types.get(in.getVarInt()));
             case TYPED -> {
                 SqlType type = types.get(in.getVarInt());
                 yield ValueEncoding.decode(type, in.getBytes());
             }
             default -> throw new CorruptBytes("a value starts with " + tag);
         };
+    }
+
+    private void putLongValue(LongValue value, ByteWriter out) {
+        if (readers == null) {
+            put(value.get(), out);
+            return;
+        }
+        if (!readers.contains(value.reader())) {
+            readers.add(value.reader());
+        }
+        out.putByte(LONG_VALUE);
+        out.putVarInt(readers.indexOf(value.reader()));
+        out.putBytes(value.rowKey());
+        LongReference.writeAll(value.ofRow(), out);
+        out.putVarInt(value.index());
+        out.putVarInt(numberOf(value.type()));
     }
 
     private void putTyped(TypedValue value, ByteWriter out) {
@@ -211,7 +249,7 @@ public final class RowCodec {
             TypedDatum field = (TypedDatum) each;
             put(field.name(), out);
             out.putVarInt(numberOf(field.type()));
-            put(field.value(), out);
+            put(field.unresolved(), out);
         }
     }
 

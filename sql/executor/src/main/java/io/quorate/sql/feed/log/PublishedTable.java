@@ -1,6 +1,7 @@
 package io.quorate.sql.feed.log;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -11,6 +12,7 @@ import io.quorate.sql.catalog.Publication.Action;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -147,6 +149,7 @@ final class PublishedTable {
                 continue;
             }
             SqlType type = table.columns().get(i).type();
+            value = Check.present(LazyValue.resolve(value), "a long value is not NULL");
             part.clear();
             if (columns.get(i).storedAs() != null) {
                 ValueEncoding.encode(type, value, part);

@@ -75,9 +75,16 @@ public final class TextFunctions {
         registry.function("bpcharlen", (c, a) -> (long) length(trimBlanks(textAt(a, 0))));
         registry.function("textoctetlen", (c, a) -> (long) octets(textAt(a, 0)));
         registry.function("bpcharoctetlen", (c, a) -> (long) octets(textAt(a, 0)));
-        registry.function("bit_length(text)", (c, a) -> octets(textAt(a, 0)) * 8L);
-        registry.function("bit_length(bytea)", (c, a) -> bytesAt(a, 0).length() * 8L);
+        registry.function("bit_length(text)", (c, a) -> bits(octets(textAt(a, 0))));
+        registry.function("bit_length(bytea)", (c, a) -> bits(bytesAt(a, 0).length()));
         registry.function("byteaoctetlen", (c, a) -> (long) bytesAt(a, 0).length());
+    }
+
+    private static long bits(long bytes) {
+        if (bytes > Integer.MAX_VALUE / Byte.SIZE) {
+            throw FunctionErrors.outOfRange(SqlType.INT4);
+        }
+        return bytes * Byte.SIZE;
     }
 
     private static void concatenation(Registry registry) {

@@ -219,7 +219,9 @@ public final class TextShapes {
         private int digits(String format) {
             int value = 0;
             while (position < format.length() && Character.isDigit(format.charAt(position))) {
-                value = Math.min(value * 10 + format.charAt(position) - '0', 1_000_000_000 / 10);
+                value =
+                        Math.clamp(
+                                value * 10L + format.charAt(position) - '0', 0, Integer.MAX_VALUE);
                 position++;
             }
             return value;

@@ -62,7 +62,7 @@ public final class HeapSize {
             case BitString bits -> SMALL_OBJECT + aligned(ARRAY + (long) bits.length() / Byte.SIZE);
             case ZonedTime _ -> BOX + 16;
             case SqlArray array -> of(array);
-            case TypedDatum field -> SMALL_OBJECT + of(field.value());
+            case TypedDatum field -> SMALL_OBJECT + of(field.unresolved());
             case Json json -> json.heapBytes();
             case Hstore hstore -> hstore.heapBytes();
             case Inet _ -> BOX + 24;

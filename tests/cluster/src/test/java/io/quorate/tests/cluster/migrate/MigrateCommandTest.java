@@ -328,7 +328,7 @@ final class MigrateCommandTest {
                 SET password_encryption = md5; CREATE ROLE old LOGIN PASSWORD 'hush-hush'; RESET password_encryption;
                 CREATE ROLE reader LOGIN PASSWORD $$%s$$;
                 ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader;
-                CREATE TABLE wide AS SELECT repeat('x', CASE n WHEN 500 THEN 17000000 END) FROM generate_series(1, 500) n;
+                CREATE TABLE wide AS SELECT repeat('x', CASE n WHEN 500 THEN 270000000 END) FROM generate_series(1, 500) n;
                 CREATE TABLE forever AS SELECT 'infinity'::interval;
                 CREATE UNLOGGED TABLE cache (n int);
                 CREATE TABLE ranked (n int UNIQUE DEFERRABLE);
@@ -349,7 +349,7 @@ final class MigrateCommandTest {
                 .contains(
                         "wal_level = replica",
                         "max_replication_slots = 1",
-                        "larger than 16 MiB",
+                        "larger than 256 MiB",
                         "\"infinity\"",
                         "CREATE RULE r",
                         "public.area()",

@@ -42,6 +42,7 @@ final class RandomMigrationTest {
             CREATE TABLE history (n int); CREATE TABLE tag (id int PRIMARY KEY); CREATE TABLE tagged (tag int UNIQUE REFERENCES tag);
             CREATE TABLE log (id serial, day int, PRIMARY KEY (day, id)) PARTITION BY LIST (day); CREATE TABLE log_old PARTITION OF log FOR VALUES IN (-1);
             CREATE TABLE log_0 PARTITION OF log FOR VALUES IN (0); INSERT INTO log (day) VALUES (-1); SELECT lo_create(1);
+            CREATE TABLE page (id int PRIMARY KEY, views int, body text); INSERT INTO page VALUES (-1, 0, repeat('long', 100000));
             CREATE INDEX by_n ON account (n); GRANT SELECT ON tag TO r_staff
             """;
 
@@ -63,6 +64,8 @@ final class RandomMigrationTest {
                     "DELETE FROM history WHERE n % 3 = # % 3",
                     "INSERT INTO tag VALUES (#); INSERT INTO tagged VALUES (#)",
                     "TRUNCATE tag CASCADE",
+                    "INSERT INTO page VALUES (#, 0, repeat(md5('#'), 10000)); UPDATE page SET views = views + 1",
+                    "UPDATE page SET id = -abs(id) - 1000000, body = CASE WHEN id % 2 = 0 THEN body || '#' ELSE body END",
                     "INSERT INTO log (day) SELECT max(substr(relname, 5)::int) FROM pg_class WHERE relname ~ '^log_[0-9]+$'",
                     "SELECT lo_put(1, #, 'x'), lo_from_bytea(1000 + #, 'y')",
                     "SET synchronous_commit = off; UPDATE account SET n = 0 WHERE id = #",

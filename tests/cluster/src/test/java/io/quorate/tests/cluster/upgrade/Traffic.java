@@ -46,6 +46,9 @@ final class Traffic {
                     "INSERT INTO account SELECT i, 'owner ' || i, 100 FROM generate_series(1, 300) i",
                     "ALTER TABLE account SPLIT AT (100), (200)",
                     "CREATE SEQUENCE ticket",
+                    "CREATE TABLE article (id int PRIMARY KEY, views int, token int, body text)",
+                    "INSERT INTO article SELECT i, 0, i, repeat(md5(i::text), 10000) FROM generate_series(1, 9) i",
+                    "ALTER TABLE article SPLIT AT (4), (7)",
                     "CREATE TABLE member (id int PRIMARY KEY, email text, score int)",
                     "CREATE UNIQUE INDEX ON member (lower(email))",
                     "CREATE INDEX ON member (score) WHERE score % 2 = 0",
@@ -65,6 +68,7 @@ final class Traffic {
         onEachNode("notifications", Traffic::notifications);
         onEachNode("monitoring", Traffic::monitoring);
         onEachNode("jobs", Traffic::jobs);
+        onEachNode("wide rows", Traffic::wideRows);
         onEachNode("bulk writes", this::bulkWrites);
         // Once, since it leaves dozens of regions that a rebuilt node has to get.
         onFirstNodes(1, "large statements", this::largeStatements);
@@ -470,6 +474,18 @@ final class Traffic {
                                     "SELECT n - (SELECT count(*) FROM audit) FROM counter WHERE words @@ 'a'"))
                     .isEqualTo("0");
         }
+    }
+
+    /// The rows stay through the whole upgrade, so each form meets each kind of write.
+    private static void wideRows(Client a, Client b) throws SQLException {
+        a.run(
+                "UPDATE article SET views = views + 1 WHERE id % 3 = 0",
+                "UPDATE article SET token = token + 1, body = repeat(md5((token + 1)::text), 10000) WHERE id % 4 = 0",
+                "UPDATE article SET id = 10 - id WHERE id IN (2, 8)");
+        String whole = "SELECT count(*) FROM article WHERE body = repeat(md5(token::text), 10000)";
+        assertThat(b.value(whole)).isEqualTo("9");
+        assertThat(b.value("SELECT length(body) FROM article WHERE id = 3")).isEqualTo("320000");
+        b.run("ADMIN CHECK TABLE article");
     }
 
     private void flashback(Client a, Client b) throws SQLException {

@@ -147,6 +147,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         this.started = started;
         this.garbage = garbage;
         world = new SimWorld(seed);
+        world.varyLongValues();
         random = world.random("backup");
         Cluster.NODES.forEach(node -> world.machine(node).clock().jumpMillis(day * DAY_MILLIS));
         cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::start);

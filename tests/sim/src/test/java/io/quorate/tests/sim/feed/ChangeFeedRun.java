@@ -96,6 +96,7 @@ final class ChangeFeedRun {
 
     static void run(long seed, Flaw flaw) {
         try (SimWorld world = new SimWorld(seed)) {
+            world.varyLongValues();
             new ChangeFeedRun(world, flaw).run();
         }
     }

@@ -38,6 +38,7 @@ class SubscriptionSimTest {
         new SeedRunner(1, 100)
                 .run(seed -> {
                     try (SimWorld world = new SimWorld(seed)) {
+                        world.varyLongValues();
                         new Run(world).run();
                     }
                 });

@@ -117,6 +117,7 @@ class BatchedReadsTest {
                 .isLessThanOrEqualTo(4);
     }
 
+    /// The last page has four long values of four pieces each.
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -127,7 +128,7 @@ class BatchedReadsTest {
                     110 | SELECT * FROM child WHERE parent = 1 AND id % 30 = 1
                     6   | SELECT * FROM parent p WHERE id < 3 AND EXISTS (SELECT FROM child WHERE parent = p.id)
                     10  | SELECT * FROM child WHERE parent IN (0, 1, 2) ORDER BY parent, at LIMIT 5
-                    300 | SELECT * FROM wide WHERE a >= 0 ORDER BY a, b LIMIT 300
+                    316 | SELECT * FROM wide WHERE a >= 0 ORDER BY a, b LIMIT 300
                     """)
     void aPageReadsOnlyTheKeysItNeeds(long keys, String query) {
         assertThat(counted("Keys Read", query)).isLessThanOrEqualTo(keys);

@@ -231,11 +231,11 @@ class ReferenceTablesTest {
     @Test
     void aTableAboveTheLimitIsWrittenButNotCopied() {
         String insert =
-                "INSERT INTO item SELECT i, i, repeat('x', 1 << 20) FROM generate_series(%d, %d) i";
+                "INSERT INTO item SELECT i, i, repeat('x', 16000) FROM generate_series(%d, %d) i";
         writer.run(
                 "DROP TABLE line, item; CREATE TABLE item (id int PRIMARY KEY, v int, wide text) WITH (reference)");
-        writer.run(insert.formatted(1, 32));
-        writer.run(insert.formatted(33, 33));
+        writer.run(insert.formatted(1, 2100));
+        writer.run(insert.formatted(2101, 2101));
         assertThat(reader.ask(READ + "; SELECT pg_sleep(3); " + READ)).isEqualTo("1");
         assertThat(database.metric(reading, MEMORY)).isZero();
         assertThat(
@@ -247,7 +247,7 @@ class ReferenceTablesTest {
         writer.run("ALTER TABLE item RESET (reference)");
         assertThat(writer.ask("ALTER TABLE item SET (reference)")).isEqualTo("ERROR 54000");
         writer.run(
-                "BEGIN; DELETE FROM item WHERE id > 31; ALTER TABLE item SET (reference); COMMIT");
+                "BEGIN; DELETE FROM item WHERE id > 2000; ALTER TABLE item SET (reference); COMMIT");
         database.world.runFor(Duration.ofSeconds(30));
         awaitCopies();
     }

@@ -144,6 +144,9 @@ final class Comparison implements AutoCloseable {
             if (clusterSeed % 2 == 1) {
                 cluster.decline(Shortcut.LOCAL_BUILD);
             }
+            if (clusterSeed % 3 != 0) {
+                cluster.decline(Shortcut.INLINE_VALUES);
+            }
             quorate = new Runner(cluster);
             quorate.install(schema);
             lostNotices = LostNotices.bySeed(cluster.world());

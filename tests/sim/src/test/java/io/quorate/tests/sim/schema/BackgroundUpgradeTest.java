@@ -177,7 +177,8 @@ final class BackgroundUpgradeTest {
     @Test
     void aTableThatMightFillTheDiskIsReported() {
         Connection client = upgraded(TABLE);
-        client.run("ALTER TABLE p ADD t text; UPDATE p SET t = repeat('x', 50000)");
+        client.run(
+                "ALTER TABLE p ADD t text; UPDATE p SET t = (SELECT string_agg(md5(g::text), '') FROM generate_series(1, 3000) g)");
         for (int node = 1; node <= 3; node++) {
             SimDisk disk = scenario.machine(node).disk();
             disk.limitBytes(1L << 40);

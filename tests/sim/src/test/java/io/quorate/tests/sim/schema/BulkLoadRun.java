@@ -74,6 +74,7 @@ final class BulkLoadRun {
 
     static void run(long seed) {
         try (SimWorld world = new SimWorld(seed)) {
+            world.varyLongValues();
             new BulkLoadRun(world).run();
         }
     }

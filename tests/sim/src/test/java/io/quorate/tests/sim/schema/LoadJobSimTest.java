@@ -9,7 +9,9 @@ import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SqlConversation;
+import java.math.BigInteger;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,7 +21,10 @@ import org.junit.jupiter.api.Test;
 /// Loads of several megabytes, in rows of 100 kB.
 class LoadJobSimTest {
     private static final long SECOND_NANOS = 1_000_000_000L;
-    private static final String TEXT = "x".repeat(100_000);
+
+    /// Random digits, so that a load is still large after compression.
+    private static final String TEXT = new BigInteger(4 * 100_000, new Random(1)).toString(16);
+
     private static final String QUERY =
             " AS SELECT n, repeat('x', 100000) FROM generate_series(1, %d) n";
     private static final String LOADS =

@@ -19,6 +19,9 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
+import io.quorate.tests.sim.Statements;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -27,6 +30,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +56,7 @@ final class CountedStores implements AutoCloseable {
 
     private int cursorMoves;
     private int rowsRead;
+    private long bytesRead;
 
     /// The calls by which appliers have read. Null unless they are being listed.
     private @Nullable List<String> readsAtApply;
@@ -97,6 +103,11 @@ final class CountedStores implements AutoCloseable {
         return rowsRead;
     }
 
+    /// The bytes of the values that were read.
+    long bytesRead() {
+        return bytesRead;
+    }
+
     /// Lets the time pass in which a region logs its row locks, after a split or a change of leader.
     void settle() {
         world.runFor(Duration.ofSeconds(4));
@@ -108,6 +119,7 @@ final class CountedStores implements AutoCloseable {
         lookups.clear();
         cursorMoves = 0;
         rowsRead = 0;
+        bytesRead = 0;
         run(client, script);
         world.runFor(Duration.ofMillis(300));
     }
@@ -129,6 +141,24 @@ final class CountedStores implements AutoCloseable {
     Connection connect(int gateway) {
         Cluster.Node node = cluster.node(new NodeId(gateway));
         return new Connection(node.env(), world.call(node.env(), () -> engines.converse(node)));
+    }
+
+    <T> T call(Connection connection, Supplier<T> work) {
+        return world.call(connection.env(), work::get);
+    }
+
+    /// Commits a transaction below the SQL layer.
+    void write(Consumer<Transaction> writes) {
+        Cluster.Node node = cluster.node(new NodeId(1));
+        world.run(
+                node.env(),
+                () -> {
+                    Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+                    transaction.beginStatement();
+                    writes.accept(transaction);
+                    transaction.endStatement();
+                    transaction.commit(Timestamp.MAX);
+                });
     }
 
     List<Object[]> run(Connection connection, String script) {
@@ -193,6 +223,7 @@ final class CountedStores implements AutoCloseable {
     }
 
     private void noteValue(Object value) {
+        bytesRead += value instanceof ByteSlice read ? read.length() : 0;
         if (value instanceof ByteSlice bytes && bytes.toUtf8().contains(MARK)) {
             rowsRead++;
         }

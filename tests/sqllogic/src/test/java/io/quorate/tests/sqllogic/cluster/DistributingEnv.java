@@ -11,11 +11,12 @@ import io.quorate.common.env.Tasks;
 import io.quorate.common.env.usage.ResourceUse;
 import io.quorate.common.metrics.Metrics;
 
-/// Makes a node index and rewrite even the smallest tables by tasks.
+/// Makes a node index and rewrite even the smallest tables by tasks, and give even short values keys
+/// of their own.
 record DistributingEnv(Env outer) implements Env {
     @Override
     public boolean allows(Shortcut shortcut) {
-        return shortcut != Shortcut.LOCAL_BUILD;
+        return shortcut != Shortcut.LOCAL_BUILD && shortcut != Shortcut.INLINE_VALUES;
     }
 
     @Override

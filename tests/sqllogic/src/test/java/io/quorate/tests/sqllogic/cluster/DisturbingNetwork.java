@@ -30,7 +30,8 @@ record DisturbingNetwork(Network network, Reshaper reshaper, Set<String> served,
                                         call.readsReceipt(),
                                         call.skipsLocked(),
                                         call.renewsWait(),
-                                        call.newKeys())
+                                        call.newKeys(),
+                                        call.declinesLargeReply())
                         : request;
         return network.call(to, service, sent, timeoutNanos);
     }

@@ -46,6 +46,7 @@ final class IndexBuildRun {
 
     static void run(long seed, IndexWorkload workload) {
         try (SimWorld world = new SimWorld(seed)) {
+            world.varyLongValues();
             if (seed % 3 != 0) {
                 world.decline(Shortcut.LOCAL_BUILD);
             }

@@ -1,0 +1,70 @@
+package io.quorate.sql.row;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.BlockCompression;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.internal.AttachedKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// The keys and stored form of a long value's pieces. Each holds 256 KiB of the value, or its rest.
+///
+/// ```
+/// name  := hash (16 bytes), number (2 bytes)
+/// piece := 00 and the bytes, or 01 and a Zstandard frame
+/// ```
+public final class LongPieces {
+    static final int PIECE_BYTES = 256 << 10;
+
+    private static final int PLAIN = 0;
+    private static final int COMPRESSED = 1;
+
+    /// A piece is stored compressed if that saves at least one part in this many.
+    private static final int SAVED_PARTS = 8;
+
+    private LongPieces() {}
+
+    /// Returns the keys of a value's pieces, in order.
+    public static List<ByteSlice> keysOf(ByteSlice rowKey, LongReference reference) {
+        int count = Math.ceilDiv(reference.length(), PIECE_BYTES);
+        List<ByteSlice> keys = new ArrayList<>(count);
+        for (int number = 0; number < count; number++) {
+            keys.add(
+                    AttachedKeys.of(
+                            rowKey,
+                            reference.hash().concat(ByteSlice.of(number >> 8, number & 0xff))));
+        }
+        return keys;
+    }
+
+    /// Returns the keys of the pieces of several values, in order and each once.
+    public static SortedSet<ByteSlice> keysOf(ByteSlice rowKey, List<LongReference> references) {
+        SortedSet<ByteSlice> keys = new TreeSet<>();
+        references.forEach(each -> keys.addAll(keysOf(rowKey, each)));
+        return keys;
+    }
+
+    /// Returns the stored form of one piece of a value's encoding.
+    static ByteSlice pack(ByteSlice encoded, int number) {
+        Cancellation.step();
+        int from = number * PIECE_BYTES;
+        ByteSlice plain = encoded.slice(from, Math.min(encoded.length(), from + PIECE_BYTES));
+        ByteSlice frame = BlockCompression.compress(plain);
+        return frame.length() <= plain.length() - plain.length() / SAVED_PARTS
+                ? ByteSlice.of(COMPRESSED).concat(frame)
+                : ByteSlice.of(PLAIN).concat(plain);
+    }
+
+    /// Returns the bytes of a stored piece. Throws [CorruptBytes] if it is malformed.
+    static ByteSlice unpack(ByteSlice piece) {
+        return switch (new ByteReader(piece).getByte()) {
+            case PLAIN -> piece.slice(1);
+            case COMPRESSED -> BlockCompression.decompress(piece.slice(1), PIECE_BYTES);
+            default -> throw new CorruptBytes("a piece of a long value has an unknown form");
+        };
+    }
+}

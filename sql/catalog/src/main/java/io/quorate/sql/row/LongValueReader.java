@@ -1,0 +1,164 @@
+package io.quorate.sql.row;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.type.encoding.ValueEncoding;
+import io.quorate.sql.type.value.HeapSize;
+import io.quorate.txn.internal.StatementAccess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the long values of the rows that one statement or pushdown has read. For one thread.
+public final class LongValueReader {
+    /// The most bytes of values that are fetched together.
+    public static final int BATCH_BYTES_MAX = 1 << 20;
+
+    private static final int BATCH_PIECES_MAX = BATCH_BYTES_MAX / LongPieces.PIECE_BYTES;
+
+    private final Source source;
+
+    /// The pieces of the last [#prefetch] that are not used yet. Looked up by key only.
+    private Map<ByteSlice, ByteSlice> prefetched = Map.of();
+
+    /// The value that was read last, which an expression may name several times.
+    private @Nullable Recent recent;
+
+    private record Recent(ByteSlice hash, SqlType type, Object value) {}
+
+    /// Reads pieces by their keys.
+    public interface Source {
+        /// Returns null in the place of a piece that is missing.
+        List<@Nullable ByteSlice> get(List<ByteSlice> keys);
+    }
+
+    public LongValueReader(Source source) {
+        this.source = source;
+    }
+
+    public static LongValueReader of(StatementAccess statement) {
+        return new LongValueReader(statement::getAttached);
+    }
+
+    /// Returns a reader for rows whose long values are never needed.
+    public static LongValueReader none() {
+        return new LongValueReader(_ -> {
+            throw Check.unreachable("these long values are not read");
+        });
+    }
+
+    /// Replaces the [LongValue]s of a row by their values.
+    public void load(@Nullable Object[] row) {
+        long bytes = 0;
+        List<ByteSlice> keys = new ArrayList<>();
+        for (Object value : row) {
+            if (value instanceof LongValue each) {
+                bytes += each.reference().length();
+                keys.addAll(each.pieceKeys());
+            }
+        }
+        // One wait for the row and for the copies that reading a value makes.
+        StatementMemory.awaitRoomFor(3 * bytes);
+        StatementMemory.need(bytes);
+        if (keys.size() > 1 && bytes <= BATCH_BYTES_MAX && prefetched.isEmpty()) {
+            prefetch(keys);
+        }
+        long pinnedBytes = 0;
+        Object previous = null;
+        try {
+            for (int i = 0; i < row.length; i++) {
+                if (row[i] instanceof LongValue each) {
+                    // Counted double, because the row stays alive while expressions compute from
+                    // it.
+                    long previousBytes = 2 * HeapSize.of(previous);
+                    StatementMemory.pin(previousBytes);
+                    pinnedBytes += previousBytes;
+                    previous = each.get();
+                    row[i] = previous;
+                }
+            }
+        } finally {
+            StatementMemory.unpin(pinnedBytes);
+            recent = null;
+        }
+    }
+
+    /// Fetches pieces that will be needed soon, of at most [#BATCH_BYTES_MAX], in place of earlier ones.
+    public void prefetch(List<ByteSlice> keys) {
+        prefetched = Map.of();
+        prefetched = StatementAccess.byKey(keys, source.get(keys));
+    }
+
+    Object value(LongValue value) {
+        Recent last = recent;
+        if (last == null || !last.hash.equals(value.hash()) || !last.type.equals(value.type())) {
+            recent = null;
+            last =
+                    new Recent(
+                            value.hash(),
+                            value.type(),
+                            ValueEncoding.decode(value.type(), encoded(value)));
+            StatementMemory.need(value.reference().length() + ValueSize.estimate(last.value));
+            recent = last;
+        }
+        return last.value;
+    }
+
+    /// Waits for memory first, so that many readers of one value cannot fill the heap.
+    ByteSlice encoded(LongValue value) {
+        int length = value.reference().length();
+        ValueSize.check(length);
+        List<ByteSlice> keys = value.pieceKeys();
+        ByteSlice whole;
+        if (keys.size() == 1) {
+            whole = LongPieces.unpack(fetch(keys).getFirst());
+        } else {
+            ByteWriter out = new ByteWriter(length);
+            forEachPiece(keys, (_, piece) -> out.putRaw(LongPieces.unpack(piece)));
+            whole = out.intoSlice();
+        }
+        if (whole.length() != length) {
+            throw new CorruptBytes("a long value has the wrong length");
+        }
+        return whole;
+    }
+
+    /// Passes on the keys of pieces with their stored forms, which are read in batches.
+    public void forEachPiece(List<ByteSlice> keys, BiConsumer<ByteSlice, ByteSlice> action) {
+        for (int from = 0; from < keys.size(); from += BATCH_PIECES_MAX) {
+            Cancellation.check();
+            List<ByteSlice> batch =
+                    keys.subList(from, Math.min(keys.size(), from + BATCH_PIECES_MAX));
+            List<ByteSlice> pieces = fetch(batch);
+            for (int i = 0; i < batch.size(); i++) {
+                action.accept(batch.get(i), pieces.get(i));
+            }
+        }
+    }
+
+    private List<ByteSlice> fetch(List<ByteSlice> keys) {
+        boolean isPrefetched = prefetched.keySet().containsAll(keys);
+        List<@Nullable ByteSlice> read = isPrefetched ? List.of() : source.get(keys);
+        List<ByteSlice> pieces = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            ByteSlice piece = isPrefetched ? prefetched.remove(keys.get(i)) : read.get(i);
+            if (piece == null) {
+                throw new QuorateException(
+                                ErrorCode.DATA_CORRUPTED, "a piece of a long value is missing")
+                        .withHint("Find the row with ADMIN CHECK TABLE.");
+            }
+            pieces.add(piece);
+        }
+        return pieces;
+    }
+}
