@@ -144,7 +144,7 @@ final class CountedStores implements AutoCloseable {
     }
 
     <T> T call(Connection connection, Supplier<T> work) {
-        return world.call(connection.env(), work::get);
+        return world.call(connection.env(), work);
     }
 
     /// Commits a transaction below the SQL layer.

@@ -67,9 +67,9 @@ public record SeqScan(LogicalScan scan, int pushed, boolean isDisabled)
     }
 
     /// Returns the rows that a scan is charged for. A small table can grow manyfold before its next
-    /// ANALYZE, so beside a secondary index it costs as much as one without statistics.
+    /// ANALYZE, so beside an ordered secondary index it costs as much as one without statistics.
     public double chargedRows() {
-        boolean hasIndex = scan.read().paths().stream().anyMatch(path -> !path.isClustered());
+        boolean hasIndex = scan.read().paths().stream().anyMatch(path -> !path.index().primary());
         return hasIndex ? Math.max(tableRows(), Statistics.ROWS) : tableRows();
     }
 
