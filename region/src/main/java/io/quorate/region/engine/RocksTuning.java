@@ -58,9 +58,9 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
     private static final int INDEX_PREFIX_BYTES = 7;
 
     /// Evicts the cached blocks of a file that a compaction has replaced. They would otherwise stay
-    /// until the cache is full, so that memory grew under writes to a constant amount of data. The
-    /// eviction goes on while about one block in this many is found in the cache.
-    private static final String UNCACHE_AGGRESSIVENESS = "300";
+    /// until the cache is full, so that memory grew under writes to a constant amount of data. With
+    /// a low value RocksDB gives up on a file whose first blocks are not cached.
+    private static final String UNCACHE_AGGRESSIVENESS = "100000";
 
     /// With fewer processors, ZSTD would take its CPU time from transactions.
     private static final int ZSTD_PROCESSORS_MIN = 8;

@@ -73,16 +73,24 @@ final class ScanStreams {
         stream.iterator().free();
     }
 
-    /// Keeps a forward stream, or frees it if there is no room.
+    /// Keeps a forward stream. Without room it frees the shortest scan, which is the least likely to go on.
     void pause(Stream stream, ByteSlice at, long runBytes) {
         Paused entry = new Paused(stream, at, runBytes, clock.get());
+        Paused shortest = entry;
+        int place = -1;
         for (int i = 0; i < PAUSED_MAX; i++) {
             if (paused.compareAndSet(i, null, entry)) {
                 pausedCount.incrementAndGet();
                 return;
             }
+            Paused other = paused.get(i);
+            if (other != null && other.runBytes() < shortest.runBytes()) {
+                shortest = other;
+                place = i;
+            }
         }
-        free(stream);
+        boolean isReplaced = place >= 0 && paused.compareAndSet(place, shortest, entry);
+        free(isReplaced ? shortest.stream() : stream);
     }
 
     /// Takes the stream that a seek continues, or returns null. Its iterator still shows an earlier snapshot.

@@ -21,12 +21,7 @@ class BlockCacheTest {
     void theBlocksOfReplacedFilesLeaveTheCache() throws RocksDBException {
         try (RocksEngine engine = RocksEngine.open(directory, 256 << 20)) {
             for (int round = 0; round < 8; round++) {
-                EngineBatch batch = new EngineBatch();
-                for (int i = 0; i < KEYS; i++) {
-                    batch.put(Family.DEFAULT, key(i), ByteSlice.wrap(new byte[VALUE_BYTES]));
-                }
-                engine.write(batch);
-                engine.compact(Family.DEFAULT, ByteSlice.EMPTY, null, new Promise<>());
+                rewrite(engine);
                 for (int i = 0; i < KEYS; i++) {
                     assertThat(engine.get(Family.DEFAULT, key(i))).isNotNull();
                 }
@@ -36,6 +31,28 @@ class BlockCacheTest {
             assertThat(engine.db().getLongProperty("rocksdb.block-cache-usage"))
                     .isBetween(liveBytes, 4 * liveBytes);
         }
+    }
+
+    @Test
+    void theyAlsoLeaveIfOnlyTheEndOfTheFileWasRead() throws RocksDBException {
+        try (RocksEngine engine = RocksEngine.open(directory, 256 << 20)) {
+            rewrite(engine);
+            for (int i = KEYS / 4; i < KEYS; i++) {
+                assertThat(engine.get(Family.DEFAULT, key(i))).isNotNull();
+            }
+
+            assertThat(CacheUse.bytesAddedBy(engine, () -> rewrite(engine)))
+                    .isLessThan(-KEYS * VALUE_BYTES / 2);
+        }
+    }
+
+    private static void rewrite(RocksEngine engine) {
+        EngineBatch batch = new EngineBatch();
+        for (int i = 0; i < KEYS; i++) {
+            batch.put(Family.DEFAULT, key(i), ByteSlice.wrap(new byte[VALUE_BYTES]));
+        }
+        engine.write(batch);
+        engine.compact(Family.DEFAULT, ByteSlice.EMPTY, null, new Promise<>());
     }
 
     private static ByteSlice key(int number) {
