@@ -4,7 +4,7 @@ import io.quorate.common.check.Check;
 
 /// When regions split and merge by themselves.
 ///
-/// @param regionBytesMax of keys and values before compression, old versions included; a larger region is cut
+/// @param regionBytesMax of keys and values before compression, with a quarter of the old versions; a larger region is cut
 ///     into parts of half that size
 /// @param requestsPerSecondMax a region that stays above it for ten rounds is cut in two, if its node is short of
 ///     capacity and another has room; 0: never

@@ -199,8 +199,13 @@ public final class VersionEngine implements StorageEngine {
 
     /// Returns about how many bytes the history has before compression.
     public long historyBytes() {
+        return historyBytes(new KeyRange(ByteSlice.EMPTY, null));
+    }
+
+    /// Returns the part of [#historyBytes()] that lies in a range of version keys.
+    public long historyBytes(KeyRange versionKeys) {
         return generations.all().stream()
-                .map(generation -> generation.storedRange(ByteSlice.EMPTY, null))
+                .map(generation -> generation.storedRange(versionKeys.start(), versionKeys.end()))
                 .mapToLong(keys -> stored.estimateBytes(Family.WRITE, keys.start(), keys.end()))
                 .sum();
     }

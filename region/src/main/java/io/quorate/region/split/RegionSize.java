@@ -12,6 +12,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.VersionEngine;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -36,7 +37,7 @@ public final class RegionSize {
 
     private static final int APPROXIMATION_CALLS = 128;
 
-    private final StorageEngine engine;
+    private final VersionEngine engine;
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong removals = new AtomicLong();
 
@@ -57,7 +58,7 @@ public final class RegionSize {
     /// @param removals the counter before measuring, as `written`
     private record Measure(long bytes, boolean scanned, long removals, long written) {}
 
-    public RegionSize(StorageEngine engine) {
+    public RegionSize(VersionEngine engine) {
         this.engine = engine;
     }
 
@@ -198,8 +199,9 @@ public final class RegionSize {
         }
     }
 
-    /// Keys that cut the region into parts of half of `bytesMax`; none unless it is larger. Searches the region when
-    /// it seems so, and after a search in vain not before a quarter of `bytesMax` was written.
+    /// Keys that cut the region into parts of half of `bytesMax`; none unless it is larger, with old versions weighed as
+    /// [SplitSearch] does. Searches the region when it seems so, and after a search in vain not before a quarter of
+    /// `bytesMax` was written.
     public List<ByteSlice> splitKeys(Supplier<KeyRange> region, long bytesMax, KeyGroups groups) {
         long removalsNow = removals.get();
         long writtenNow = written.get();
@@ -214,7 +216,7 @@ public final class RegionSize {
             return List.of();
         }
         SplitSearch.Result found = SplitSearch.run(engine, range, bytesMax / 2, groups);
-        if (found.bytes() > bytesMax && !found.keys().isEmpty()) {
+        if (found.weight() > bytesMax && !found.keys().isEmpty()) {
             return found.keys();
         }
         measure = new Measure(found.bytes(), true, removalsNow, writtenNow);

@@ -7,10 +7,10 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.FamilyRanges;
 import io.quorate.region.format.VersionKey;
+import io.quorate.region.layout.VersionEngine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,27 +23,35 @@ import java.util.TreeSet;
 ///
 /// It halves the range until the engine estimates each piece at a small share of a part, and gives
 /// the pieces to a [Cutter] as if each were one key. So it reads little of a large region.
+///
+/// Old versions weigh less than their bytes. They expire soon, but a split that they cause would keep
+/// a small, busy table apart from its indexes, and each of its commits would take two phases.
 final class SplitSearch {
     /// One search ends after this many keys; the rest is the next region's business.
     private static final int KEYS_MAX = 16;
 
     private static final int PIECES_PER_PART = 8;
 
+    /// So many bytes of old versions weigh as much as one byte of a newest version.
+    private static final int HISTORY_BYTES_PER_WEIGHT = 4;
+
     /// A range up to this size is read instead of halved. Estimates of its halves would read it too.
     private static final long SCANNED_BYTES_MAX = 2 << 20;
 
-    private final StorageEngine engine;
+    private final VersionEngine engine;
     private final EngineSnapshot snapshot;
     private final long partBytes;
     private final Cutter cutter;
     private final List<ByteSlice> keys = new ArrayList<>();
     private long bytes;
+    private long weight;
 
     /// @param bytes the size of the range, as far as it was searched
-    record Result(List<ByteSlice> keys, long bytes) {}
+    /// @param weight the same, with old versions weighed
+    record Result(List<ByteSlice> keys, long bytes, long weight) {}
 
     private SplitSearch(
-            StorageEngine engine, EngineSnapshot snapshot, long partBytes, KeyGroups groups) {
+            VersionEngine engine, EngineSnapshot snapshot, long partBytes, KeyGroups groups) {
         this.engine = engine;
         this.snapshot = snapshot;
         this.partBytes = partBytes;
@@ -51,7 +59,7 @@ final class SplitSearch {
     }
 
     /// Searches a range, as bulk work.
-    static Result run(StorageEngine engine, KeyRange range, long partBytes, KeyGroups groups) {
+    static Result run(VersionEngine engine, KeyRange range, long partBytes, KeyGroups groups) {
         try (EngineSnapshot snapshot = engine.snapshot()) {
             SplitSearch search = new SplitSearch(engine, snapshot, partBytes, groups);
             return Priority.BULK.call(() -> search.search(range));
@@ -74,13 +82,14 @@ final class SplitSearch {
                 ahead.push(new KeyRange(middle, piece.end()));
                 ahead.push(new KeyRange(piece.start(), middle));
             } else if (!ends.isEmpty()) {
-                add(ends.getFirst(), estimate);
+                long history = engine.historyBytes(FamilyRanges.of(Family.WRITE, piece));
+                add(ends.getFirst(), estimate, Math.min(history, estimate));
             }
         }
         if (!isFull() && cutter.bytes() < partBytes / 2 && keys.size() > 1) {
             keys.removeLast();
         }
-        return new Result(keys, bytes);
+        return new Result(keys, bytes, weight);
     }
 
     private void scan(KeyRange range) {
@@ -88,26 +97,31 @@ final class SplitSearch {
                 Cursor values = cursor(Family.DEFAULT, range)) {
             records.seekToFirst();
             values.seekToFirst();
+            ByteSlice lastRow = null;
             while (!isFull() && (records.valid() || values.valid())) {
                 boolean isRecordNext =
                         !values.valid()
                                 || (records.valid() && records.key().compareTo(values.key()) < 0);
                 Cursor next = isRecordNext ? records : values;
-                add(
-                        VersionKey.userKey(next.key()),
-                        (long) next.key().length() + next.value().length());
+                ByteSlice row = VersionKey.userKey(next.key());
+                long entryBytes = (long) next.key().length() + next.value().length();
+                add(row, entryBytes, isRecordNext && row.equals(lastRow) ? entryBytes : 0);
+                lastRow = isRecordNext ? row : lastRow;
                 next.next();
                 Cancellation.step();
             }
         }
     }
 
-    private void add(ByteSlice key, long keyBytes) {
-        ByteSlice cut = cutter.add(key, keyBytes);
+    /// @param historyBytes the part of `keyBytes` that old versions take
+    private void add(ByteSlice key, long keyBytes, long historyBytes) {
+        long keyWeight = keyBytes - historyBytes + historyBytes / HISTORY_BYTES_PER_WEIGHT;
+        ByteSlice cut = cutter.add(key, keyWeight);
         if (cut != null) {
             keys.add(cut);
         }
         bytes += keyBytes;
+        weight += keyWeight;
     }
 
     private boolean isFull() {

@@ -18,6 +18,7 @@ import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.Converted;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.tso.api.Timestamp;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -41,7 +42,7 @@ class SplitSearchTest {
     private static final KeyGroups TABLES = key -> key.slice(0, 1);
 
     private RocksEngine rocks;
-    private StorageEngine engine;
+    private VersionEngine engine;
 
     /// Includes the most that each estimate reads.
     private int valuesRead;
@@ -98,6 +99,16 @@ class SplitSearchTest {
         assertThat(splitKeys()).isEmpty();
     }
 
+    @Test
+    void oldVersionsCountAQuarter() {
+        List<ByteSlice> rows = keys("t", ROWS_PER_PART / 2);
+        load(rows, 8);
+        assertThat(splitKeys()).as("twice the limit, nearly all of it history").isEmpty();
+
+        load(keys("u", ROWS_PER_PART / 2), 8);
+        assertThat(splitKeys()).isNotEmpty();
+    }
+
     private List<ByteSlice> splitKeys() {
         return new RegionSize(engine).splitKeys(() -> KeyRange.ALL, REGION_BYTES, TABLES);
     }
@@ -129,13 +140,20 @@ class SplitSearchTest {
     }
 
     private void load(List<ByteSlice> keys) {
+        load(keys, 1);
+    }
+
+    private void load(List<ByteSlice> keys, int versions) {
         Timestamp start = new Timestamp(2);
         ByteSlice value = ByteSlice.wrap(new byte[ROW_BYTES]);
         LockRecord lock = new LockRecord(LockKind.PUT, start, value, 1, start, start, value);
         ByteSlice record = WriteRecord.committing(lock).encode();
         try (BulkLoad load = engine.bulkLoad()) {
             for (ByteSlice key : keys) {
-                load.put(Family.WRITE, VersionKey.encode(key, new Timestamp(4)), record);
+                for (int version = versions; version > 0; version--) {
+                    Timestamp commit = new Timestamp(3L + version);
+                    load.put(Family.WRITE, VersionKey.encode(key, commit), record);
+                }
             }
             load.finish();
         }
