@@ -133,6 +133,16 @@ public final class ByteSlice implements Comparable<ByteSlice> {
         return offset == 0 && length == array.length ? array : toByteArray();
     }
 
+    /// Passes the bytes to a reader without copying them, and returns its result.
+    public <T> T readInPlace(RangeReader<T> reader) {
+        return reader.read(array, offset, length);
+    }
+
+    /// Reads a range of an array, and does not change or keep it.
+    public interface RangeReader<T> {
+        T read(byte[] array, int offset, int length);
+    }
+
     public ByteBuffer asByteBuffer() {
         return ByteBuffer.wrap(array, offset, length).slice().asReadOnlyBuffer();
     }

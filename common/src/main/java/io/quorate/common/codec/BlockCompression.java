@@ -1,6 +1,8 @@
 package io.quorate.common.codec;
 
 import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
+import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.util.Native;
 import io.quorate.common.bytes.ByteSlice;
@@ -29,18 +31,30 @@ public final class BlockCompression {
     }
 
     public static ByteSlice compress(ByteSlice block) {
-        return ByteSlice.wrap(Zstd.compress(block.asReadOnlyArray(), LEVEL));
+        byte[] frame = new byte[(int) Zstd.compressBound(block.length())];
+        try (ZstdCompressCtx context = new ZstdCompressCtx().setLevel(LEVEL)) {
+            int length =
+                    block.readInPlace((source, from, count) ->
+                            context.compressByteArray(frame, 0, frame.length, source, from, count));
+            return ByteSlice.copyOf(frame, 0, length);
+        }
     }
 
     /// Throws [CorruptBytes] unless the frame is well-formed and holds at most `bytesMax` bytes.
     public static ByteSlice decompress(ByteSlice frame, int bytesMax) {
-        byte[] source = frame.asReadOnlyArray();
-        try {
-            long length = source.length == 0 ? -1 : Zstd.getFrameContentSize(source);
+        return frame.readInPlace(
+                (source, from, count) -> decompress(source, from, count, bytesMax));
+    }
+
+    private static ByteSlice decompress(byte[] source, int from, int count, int bytesMax) {
+        try (ZstdDecompressCtx context = new ZstdDecompressCtx()) {
+            long length = count == 0 ? -1 : Zstd.getFrameContentSize(source, from, count);
             if (length < 0 || length > bytesMax) {
                 throw new CorruptBytes("a compressed block has an invalid header");
             }
-            return ByteSlice.wrap(Zstd.decompress(source, (int) length));
+            byte[] plain = new byte[(int) length];
+            int written = context.decompressByteArray(plain, 0, plain.length, source, from, count);
+            return ByteSlice.wrap(plain, 0, written);
         } catch (ZstdException malformed) {
             CorruptBytes corrupt = new CorruptBytes("a compressed block is malformed");
             corrupt.addSuppressed(malformed);

@@ -18,6 +18,9 @@ public final class ByteWriter {
             LongStream.iterate(1, power -> power * 10).limit(19).toArray();
     private static final byte[] HEX_DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
+    /// The least room that is left after growing, so that the few bytes behind a large value do not double the array.
+    private static final int SPARE_BYTES = 64;
+
     private byte[] array;
     private int length;
 
@@ -240,7 +243,7 @@ public final class ByteWriter {
 
     private void reserve(int count) {
         if (array.length - length < count) {
-            array = Arrays.copyOf(array, Math.max(array.length * 2, length + count));
+            array = Arrays.copyOf(array, Math.max(array.length * 2, length + count + SPARE_BYTES));
         }
     }
 }
