@@ -400,6 +400,10 @@ public final class RaftStore implements Closeable {
         replicas.put(group, replica);
         changes.mark(group);
         loop.post(new LoopEvent.Opened(replica));
+        GroupMessages voteRequest = unknown.takeVoteRequest(group);
+        if (voteRequest != null) {
+            loop.post(new LoopEvent.Received(List.of(voteRequest)));
+        }
         return replica.handle();
     }
 

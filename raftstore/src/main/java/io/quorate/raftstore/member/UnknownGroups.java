@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Messages of groups that are not open here. Mostly such a group is about to be opened, by a split
 /// that is not applied yet; where a leader goes on sending for some time, this node was made a member
@@ -29,7 +30,8 @@ public final class UnknownGroups {
     /// Guarded by `lock`, the longest silent first.
     private final LinkedHashMap<GroupId, Heard> heard = new LinkedHashMap<>();
 
-    private record Heard(long firstNanos, long lastNanos) {}
+    /// @param fromCandidate the last messages, if they ask for a vote
+    private record Heard(long firstNanos, long lastNanos, @Nullable GroupMessages fromCandidate) {}
 
     private final List<Consumer<GroupId>> joiners = new CopyOnWriteArrayList<>();
     private final List<Consumer<GroupId>> voters = new CopyOnWriteArrayList<>();
@@ -59,10 +61,22 @@ public final class UnknownGroups {
                     isFromLeader(messages)
                             ? joiners
                             : isFromCandidate(messages) ? voters : List.of();
-            if (!joiners.isEmpty() && !told.isEmpty() && isPersistent(group)) {
+            if (!joiners.isEmpty() && !told.isEmpty() && isPersistent(messages)) {
                 env.tasks()
                         .start("join-" + group, () -> told.forEach(joiner -> joiner.accept(group)));
             }
+        }
+    }
+
+    /// Returns the request for a vote that came just before a group was opened, or null. After a
+    /// split the candidate is usually quicker than its voters, and would otherwise have to ask again.
+    public @Nullable GroupMessages takeVoteRequest(GroupId group) {
+        lock.lock();
+        try {
+            Heard last = heard.remove(group);
+            return last == null ? null : last.fromCandidate();
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -95,7 +109,8 @@ public final class UnknownGroups {
     }
 
     /// True once the patience is over, and then not again before another such time.
-    private boolean isPersistent(GroupId group) {
+    private boolean isPersistent(GroupMessages messages) {
+        GroupId group = messages.group();
         long now = env.clock().nanos();
         lock.lock();
         try {
@@ -106,7 +121,7 @@ public final class UnknownGroups {
             Heard before = heard.remove(group);
             long first = before == null ? now : before.firstNanos();
             if (now - first < patienceNanos) {
-                heard.put(group, new Heard(first, now));
+                heard.put(group, new Heard(first, now, isFromLeader(messages) ? null : messages));
                 return false;
             }
             return true;
