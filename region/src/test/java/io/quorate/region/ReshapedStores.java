@@ -81,6 +81,8 @@ abstract class ReshapedStores {
         }
         NODES.forEach(cluster::awaitRunning);
         cluster.awaitLeader(ByteSlice.EMPTY);
+        // A leader ignores a transfer to a store whose first heartbeat it has not yet received.
+        cluster.world().runFor(Duration.ofMillis(100));
     }
 
     void twoRegions() {
