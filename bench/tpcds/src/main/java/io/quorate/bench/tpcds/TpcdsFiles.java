@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Writes a file for each table of TPC-DS, and `load.sql`, a psql script that creates the tables with
-/// their primary keys and copies the files: `TpcdsFiles FOLDER SCALE`.
+/// their primary keys and copies the files: `TpcdsFiles FOLDER SCALE`. Each table is created and
+/// filled in one transaction, which makes its COPY a bulk load.
 final class TpcdsFiles {
     /// The demographics have 1.9 million rows at every scale. Below scale 1, one in this many is kept.
     private static final int DEMOGRAPHICS_STEP = 53;
@@ -39,9 +40,10 @@ final class TpcdsFiles {
             for (Table table : Table.getBaseTables()) {
                 if (table != Table.DBGEN_VERSION) {
                     writeRows(table, folder.resolve(table.getName()), scale);
-                    script.write(definition(table));
+                    script.write("BEGIN;\n" + definition(table));
                     script.write(
-                            "\\copy %1$s from %1$s delimiter '|'\n".formatted(table.getName()));
+                            "\\copy %1$s from %1$s delimiter '|'\nCOMMIT;\n"
+                                    .formatted(table.getName()));
                 }
             }
         }
