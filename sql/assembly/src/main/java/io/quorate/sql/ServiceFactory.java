@@ -19,6 +19,7 @@ import io.quorate.sql.ddl.region.PlacementCache;
 import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.ClusterUsage;
+import io.quorate.sql.ddl.statistics.IndexEnds;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.ddl.statistics.TableSampler;
 import io.quorate.sql.ddl.vector.VectorBackpressure;
@@ -92,7 +93,7 @@ record ServiceFactory(
     record Built(Services services, UtilityServices utilities) {}
 
     Built create(
-            Planner planner,
+            Planner basePlanner,
             ClientLimits limits,
             Supplier<@Nullable Catalog> catalog,
             ClusterEvents events,
@@ -126,6 +127,7 @@ record ServiceFactory(
         ClusterUsage usage = new ClusterUsage(schemas, transactions, meta::nodes, locks::isHost);
         DdlStatements ddlStatements = new DdlStatements(ddl, schemas, meta, sessions, sequences);
         StatisticsKeeper statistics = statistics(jobs, usage, locks, schemas, binder);
+        Planner planner = basePlanner.with(new IndexEnds(schemas));
         Planning planning = new Planning(binder, planner, new PlanCache(limits.heap()));
         ClusterStages stages =
                 new ClusterStages(

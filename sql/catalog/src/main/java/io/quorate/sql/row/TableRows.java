@@ -515,6 +515,12 @@ public final class TableRows {
         return reference;
     }
 
+    /// Decodes the first column in a key of an ordered index.
+    public @Nullable Object firstColumnOf(IndexDescriptor index, ByteSlice key) {
+        ByteReader in = readerAt(key, Buckets.columnsOffset(index));
+        return KeyParts.decode(typeOf(index, 0), index.orders().getFirst(), key, in);
+    }
+
     /// Returns whether the key of an entry in an ordered index has a row's values in all columns
     /// that are no expressions.
     public boolean hasPlainColumnsOf(

@@ -11,6 +11,7 @@ import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.optimize.range.KnownValues;
 import io.quorate.sql.optimize.rewrite.Rewriter;
+import io.quorate.sql.optimize.statistics.HighestValues;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.PhysicalPlan;
@@ -64,6 +65,11 @@ public final class Planner {
     /// The same planner with another setting of `distributed_queries`.
     public Planner with(StageChoice choice) {
         return choice == stages ? this : new Planner(statistics, rules, choice, rewriter);
+    }
+
+    /// The same planner for a node that reads the highest values of columns.
+    public Planner with(HighestValues values) {
+        return new Planner(statistics.with(values), rules).with(stages);
     }
 
     /// The same planner without some physical operators, as `enable_*` settings ask.

@@ -93,7 +93,9 @@ public final class Selectivities {
                 return null;
             }
             TableDescriptor table = scan.read().table();
-            return table == null ? null : AnalyzedColumn.of(scan, table, origin.slot());
+            return table == null
+                    ? null
+                    : AnalyzedColumn.of(scan, table, origin.slot(), scan.highestValues());
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.rel;
 
 import io.quorate.sql.optimize.range.TableRead;
+import io.quorate.sql.optimize.statistics.HighestValues;
 import java.util.List;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.RelOptTable;
@@ -11,11 +12,18 @@ import org.jspecify.annotations.Nullable;
 public final class LogicalScan extends TableScan {
     private final TableRead read;
     private final double fetchRows;
+    private final HighestValues highestValues;
 
-    LogicalScan(RelOptCluster cluster, RelOptTable table, TableRead read, double fetchRows) {
+    LogicalScan(
+            RelOptCluster cluster,
+            RelOptTable table,
+            TableRead read,
+            double fetchRows,
+            HighestValues highestValues) {
         super(cluster, cluster.traitSet(), List.of(), table);
         this.read = read;
         this.fetchRows = fetchRows;
+        this.highestValues = highestValues;
     }
 
     public TableRead read() {
@@ -27,8 +35,12 @@ public final class LogicalScan extends TableScan {
         return fetchRows;
     }
 
+    public HighestValues highestValues() {
+        return highestValues;
+    }
+
     public LogicalScan with(TableRead newRead) {
-        return new LogicalScan(getCluster(), table, newRead, fetchRows);
+        return new LogicalScan(getCluster(), table, newRead, fetchRows, highestValues);
     }
 
     /// The scans of a self-join stay apart, because estimates tell tables apart by their scans.

@@ -76,7 +76,8 @@ public final class ToCalcite {
                         RexTranslator.of(cluster).types().rowOf(scan.types()),
                         table == null ? SYSTEM_VIEW_ROWS : statistics.rows(table)),
                 read,
-                table == null ? 0 : CostModel.fetchRows(table, statistics));
+                table == null ? 0 : CostModel.fetchRows(table, statistics),
+                statistics.highestValues());
     }
 
     /// Volatile conjuncts become a filter of their own that no rule moves. Above a scan it also keeps the

@@ -16,9 +16,11 @@ public record AnalyzedColumn(
         TableDescriptor table,
         TableStatistics ofTable,
         int columnId,
-        ColumnStatistics statistics) {
+        ColumnStatistics statistics,
+        HighestValues highestValues) {
 
-    public static @Nullable AnalyzedColumn of(Object source, TableDescriptor table, int position) {
+    public static @Nullable AnalyzedColumn of(
+            Object source, TableDescriptor table, int position, HighestValues highestValues) {
         TableStatistics known = table.statistics();
         if (known == null
                 || known.rows() == 0
@@ -30,12 +32,16 @@ public record AnalyzedColumn(
         ColumnStatistics statistics = known.column(column.id());
         return statistics == null
                 ? null
-                : new AnalyzedColumn(source, table, known, column.id(), statistics);
+                : new AnalyzedColumn(source, table, known, column.id(), statistics, highestValues);
     }
 
     ColumnSelectivity shares() {
         ColumnDescriptor column = table.columns().get(table.positionOf(columnId));
-        return new ColumnSelectivity(statistics, column.type());
+        return new ColumnSelectivity(statistics, column.type(), this::highest);
+    }
+
+    private @Nullable Object highest() {
+        return ofTable.rows() < Statistics.ROWS ? null : highestValues.of(table, columnId);
     }
 
     /// Whether no two rows have the same values in these columns.

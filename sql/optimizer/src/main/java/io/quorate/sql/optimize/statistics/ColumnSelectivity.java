@@ -13,12 +13,14 @@ import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Which share of a table's rows one column lets pass, by what ANALYZE found in it.
 ///
 /// @param type of the column
-record ColumnSelectivity(ColumnStatistics known, SqlType type) {
+/// @param highest gives the column's present highest value, or null if that is unknown
+record ColumnSelectivity(ColumnStatistics known, SqlType type, Supplier<@Nullable Object> highest) {
     /// A range that the statistics say is empty may still have some rows.
     static final double LEAST = 1e-6;
 
@@ -117,12 +119,21 @@ record ColumnSelectivity(ColumnStatistics known, SqlType type) {
                 high = middle;
             }
         }
-        double parts = bounds.size() - 1;
-        return low == 0
-                ? 0
-                : low == bounds.size()
-                        ? 1
-                        : (low - 1 + between(bounds.get(low - 1), value, bounds.get(low))) / parts;
+        if (low == 0) {
+            return 0;
+        }
+        int parts = bounds.size() - 1;
+        int part = Math.min(low, parts);
+        Object end = part == parts ? grown(bounds.get(part)) : bounds.get(part);
+        return compare(end, value) < 0
+                ? 1
+                : (part - 1 + between(bounds.get(part - 1), value, end)) / parts;
+    }
+
+    /// Moves the last bound up to the column's highest value. Ids and times grow beyond what ANALYZE saw.
+    private Object grown(Object lastBound) {
+        Object now = ValueLine.of(type) == null ? null : highest.get();
+        return now != null && Datums.compare(type, now, lastBound) > 0 ? now : lastBound;
     }
 
     /// How far a value is on the way from one bound to the next.

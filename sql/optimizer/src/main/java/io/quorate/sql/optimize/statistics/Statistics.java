@@ -14,20 +14,28 @@ public interface Statistics {
         return Long.MAX_VALUE;
     }
 
+    /// Returns the source of the columns' present highest values. By default none is known.
+    default HighestValues highestValues() {
+        return (_, _) -> null;
+    }
+
     /// Returns these statistics for a node with a cache of the given size.
     default Statistics withCache(long bytes) {
-        Statistics known = this;
-        return new Statistics() {
-            @Override
-            public double rows(TableDescriptor table) {
-                return known.rows(table);
-            }
+        return new OfNode(this, bytes, highestValues());
+    }
 
-            @Override
-            public long cacheBytes() {
-                return bytes;
-            }
-        };
+    /// Returns these statistics for a node that reads the highest values of columns.
+    default Statistics with(HighestValues values) {
+        return new OfNode(this, cacheBytes(), values);
+    }
+
+    /// The row counts of other statistics, with what one node knows.
+    record OfNode(Statistics counts, long cacheBytes, HighestValues highestValues)
+            implements Statistics {
+        @Override
+        public double rows(TableDescriptor table) {
+            return counts.rows(table);
+        }
     }
 
     /// For a table that was never analyzed, or was empty then. A queue is often empty, and can

@@ -10,7 +10,9 @@ import io.quorate.sql.optimize.normalize.Parameters;
 import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.optimize.range.TextPrefixes;
 import io.quorate.sql.optimize.statistics.AnalyzedColumn;
+import io.quorate.sql.optimize.statistics.HighestValues;
 import io.quorate.sql.optimize.statistics.Selectivity;
+import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.type.SqlArray;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -35,6 +37,7 @@ final class ScanEstimate implements Selectivity.Columns {
     private final Rel.Scan scan;
     private final TableDescriptor table;
     private final double tableRows;
+    private final HighestValues highestValues;
     private final boolean hasTerms;
 
     // The conjuncts that values matter to, grouped by the columns that they read.
@@ -44,10 +47,11 @@ final class ScanEstimate implements Selectivity.Columns {
     /// The patterns and `= ANY` among the indexed ones.
     private final List<Expr> seeks = new ArrayList<>();
 
-    ScanEstimate(TableRead read, double tableRows) {
-        this.tableRows = tableRows;
+    ScanEstimate(TableRead read, Statistics statistics) {
         scan = read.scan();
         table = read.requireTable();
+        tableRows = statistics.rows(table);
+        highestValues = statistics.highestValues();
         hasTerms = read.hasTerms();
         Map<BitSet, List<Expr>> groups = new LinkedHashMap<>();
         for (Expr conjunct : read.conjuncts()) {
@@ -165,7 +169,7 @@ final class ScanEstimate implements Selectivity.Columns {
 
     @Override
     public @Nullable AnalyzedColumn of(int slot) {
-        return AnalyzedColumn.of(this, table, slot);
+        return AnalyzedColumn.of(this, table, slot, highestValues);
     }
 
     @Override

@@ -49,9 +49,7 @@ public final class SelectivityClasses implements ValueDependence {
                                                 read -> -statistics.rows(read.requireTable())))
                                 .limit(SCANS_MAX)
                                 .filter(read -> read.pathByKey() == null)
-                                .map(read ->
-                                        new ScanEstimate(
-                                                read, statistics.rows(read.requireTable())))
+                                .map(read -> new ScanEstimate(read, statistics))
                                 .filter(ScanEstimate::dependsOnValues)
                                 .toList());
         Parameters.walk(
