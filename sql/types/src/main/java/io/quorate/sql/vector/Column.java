@@ -5,7 +5,10 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.ShortDecimals;
 import io.quorate.sql.type.encoding.ValueEncoding;
+import io.quorate.sql.type.numeric.Numeric;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,9 @@ public final class Column {
 
     private int[] starts = NO_OFFSETS;
     private int[] ends = NO_OFFSETS;
+
+    /// Stands among the objects for a decimal whose unscaled value is in `numbers`.
+    private record Unscaled(int scale) {}
 
     public Column(SqlType type, int capacity) {
         this.type = type;
@@ -111,6 +117,8 @@ public final class Column {
             ByteSlice stored = objects[row] == null ? stored(row) : null;
             if (stored != null) {
                 objects[row] = ValueEncoding.decode(type, stored);
+            } else if (objects[row] instanceof Unscaled(int scale)) {
+                objects[row] = Numeric.of(BigDecimal.valueOf(numbers[row], scale));
             } else if (objects[row] instanceof LazyValue lazy) {
                 objects[row] = lazy.get();
             }
@@ -164,6 +172,17 @@ public final class Column {
         System.arraycopy(offsets, from + 1, ends, at, count);
     }
 
+    /// Makes `count` rows from `at` on decimals, whose unscaled values the caller then writes into [#numbers].
+    void markUnscaled(int at, int count, int scale) {
+        if (numbers.length < objects.length) {
+            numbers = Arrays.copyOf(numbers, objects.length);
+        }
+        Arrays.fill(objects, at, at + count, new Unscaled(scale));
+        if (at < sources.length) {
+            Arrays.fill(sources, at, Math.min(at + count, sources.length), null);
+        }
+    }
+
     private void growSources() {
         sources = Arrays.copyOf(sources, objects.length);
         starts = Arrays.copyOf(starts, objects.length);
@@ -190,7 +209,9 @@ public final class Column {
 
     /// Whether two rows share one decoded object, as equal values from a dictionary do.
     boolean isSameObject(int row, int other) {
-        return objects[row] != null && objects[row] == objects[other];
+        return objects[row] != null
+                && objects[row] == objects[other]
+                && !(objects[row] instanceof Unscaled);
     }
 
     /// The stored encoding of an object; null for NULL.
@@ -199,6 +220,9 @@ public final class Column {
         Object value = objects[row];
         if (stored != null || value == null) {
             return stored;
+        }
+        if (value instanceof Unscaled(int scale)) {
+            return ShortDecimals.encode(numbers[row], scale);
         }
         if (value instanceof LazyValue lazy) {
             return lazy.encoded();

@@ -1,10 +1,12 @@
 package io.quorate.sql.vector;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.type.TypeKind;
 import org.jspecify.annotations.Nullable;
 
 /// Values of a column in little room, quickly put into a [Column] again. Immutable.
-public sealed interface PackedColumn permits PackedNumbers, PackedDictionary, PackedObjects {
+public sealed interface PackedColumn
+        permits PackedNumbers, PackedDecimals, PackedDictionary, PackedObjects {
     /// About as much memory as it takes.
     long bytes();
 
@@ -21,6 +23,14 @@ public sealed interface PackedColumn permits PackedNumbers, PackedDictionary, Pa
             values[row] = column.encoded(row);
         }
         PackedDictionary dictionary = PackedDictionary.of(column.type(), values);
+        if (dictionary != null && dictionary.isCompact()) {
+            return dictionary;
+        }
+        PackedDecimals decimals =
+                column.type().kind() == TypeKind.NUMERIC ? PackedDecimals.of(values) : null;
+        if (decimals != null) {
+            return decimals;
+        }
         return dictionary == null ? new PackedObjects(values) : dictionary;
     }
 }

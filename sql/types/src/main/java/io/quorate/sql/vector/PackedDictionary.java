@@ -22,6 +22,8 @@ final class PackedDictionary implements PackedColumn {
     /// What an object takes beside its bytes.
     private static final int OBJECT_BYTES = 64;
 
+    private static final int COMPACT_ROW_BYTES_MAX = 10;
+
     /// NULL first.
     private final @Nullable Object[] distinct;
 
@@ -60,6 +62,11 @@ final class PackedDictionary implements PackedColumn {
             }
         }
         return new PackedDictionary(type, List.copyOf(known.keySet()), numbers);
+    }
+
+    /// Whether its decoded values add only a few bytes to each row.
+    boolean isCompact() {
+        return bytes <= (long) COMPACT_ROW_BYTES_MAX * numbers.length;
     }
 
     @Override

@@ -1,96 +1,85 @@
 package io.quorate.sql.vector;
 
-import org.jspecify.annotations.Nullable;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.BitSet;
 
-/// Numbers by their distance from the smallest one, in the narrowest of three arrays.
+/// Numbers as their distances from the smallest one, each in as many bits as the largest needs.
 final class PackedNumbers implements PackedColumn {
-    private static final int OWN_BYTES = 64;
-    private static final long BYTE_MAX = 0xff;
-    private static final long INT_MAX = 0xffff_ffffL;
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final int OWN_BYTES = 96;
+
+    /// A wider value could span nine bytes, so it takes all 64 bits.
+    private static final int UNALIGNED_BITS_MAX = Long.SIZE - Byte.SIZE;
 
     private final long smallest;
-    private final byte @Nullable [] bytes;
-    private final int @Nullable [] ints;
-    private final long @Nullable [] longs;
+    private final int bits;
 
-    /// Null where there is none.
-    private final boolean @Nullable [] nulls;
+    /// Has eight spare bytes, so that one read of a `long` gets any value.
+    private final byte[] packed;
 
-    private PackedNumbers(
-            long smallest,
-            byte @Nullable [] bytes,
-            int @Nullable [] ints,
-            long @Nullable [] longs,
-            boolean @Nullable [] nulls) {
+    private final BitSet nulls;
 
-        this.smallest = smallest;
-        this.bytes = bytes;
-        this.ints = ints;
-        this.longs = longs;
+    /// @param numbers any value for the rows in `nulls`
+    PackedNumbers(long[] numbers, BitSet nulls, int count) {
         this.nulls = nulls;
+        long low = Long.MAX_VALUE;
+        long high = Long.MIN_VALUE;
+        for (int row = 0; row < count; row++) {
+            if (!nulls.get(row)) {
+                low = Math.min(low, numbers[row]);
+                high = Math.max(high, numbers[row]);
+            }
+        }
+        smallest = low;
+        int needed = low > high ? 0 : Long.SIZE - Long.numberOfLeadingZeros(high - low);
+        bits = needed > UNALIGNED_BITS_MAX ? Long.SIZE : needed;
+        packed = new byte[count * bits / Byte.SIZE + Long.BYTES];
+        long pending = 0;
+        for (int row = 0, bit = 0; row < count; row++, bit += bits) {
+            int shift = bit % Byte.SIZE;
+            pending |= nulls.get(row) ? 0 : (numbers[row] - low) << shift;
+            LONGS.set(packed, bit / Byte.SIZE, pending);
+            int finishedBits = (shift + bits) / Byte.SIZE * Byte.SIZE;
+            pending = finishedBits == Long.SIZE ? 0 : pending >>> finishedBits;
+        }
     }
 
     static PackedNumbers of(Column column, int count) {
-        boolean[] nulls = null;
-        long smallest = Long.MAX_VALUE;
-        long largest = Long.MIN_VALUE;
+        BitSet nulls = new BitSet(0);
         for (int row = 0; row < count; row++) {
             if (column.isNull(row)) {
-                nulls = nulls == null ? new boolean[count] : nulls;
-                nulls[row] = true;
-            } else {
-                smallest = Math.min(smallest, column.number(row));
-                largest = Math.max(largest, column.number(row));
+                nulls.set(row);
             }
         }
-        // Negative where it is more than a number can hold.
-        long distance = largest - smallest;
-        if (smallest > largest || distance >= 0 && distance <= BYTE_MAX) {
-            byte[] bytes = new byte[count];
-            for (int row = 0; row < count; row++) {
-                bytes[row] = (byte) (column.number(row) - smallest);
-            }
-            return new PackedNumbers(smallest, bytes, null, null, nulls);
-        }
-        if (distance >= 0 && distance <= INT_MAX) {
-            int[] ints = new int[count];
-            for (int row = 0; row < count; row++) {
-                ints[row] = (int) (column.number(row) - smallest);
-            }
-            return new PackedNumbers(smallest, null, ints, null, nulls);
-        }
-        long[] longs = new long[count];
-        for (int row = 0; row < count; row++) {
-            longs[row] = column.number(row) - smallest;
-        }
-        return new PackedNumbers(smallest, null, null, longs, nulls);
+        return new PackedNumbers(column.numbers(), nulls, count);
     }
 
     @Override
     public long bytes() {
-        return OWN_BYTES
-                + (bytes == null ? 0 : bytes.length)
-                + (ints == null ? 0 : (long) Integer.BYTES * ints.length)
-                + (longs == null ? 0 : (long) Long.BYTES * longs.length)
-                + (nulls == null ? 0 : nulls.length);
+        return (long) OWN_BYTES + packed.length + nulls.size() / Byte.SIZE;
     }
 
     @Override
-    public void unpack(int from, int rows, Column into, int at) {
+    public void unpack(int from, int count, Column into, int at) {
+        into.setNulls(null, 0, count, at);
+        unpackOver(from, count, into, at);
+    }
+
+    /// Writes the numbers and NULLs into rows that are already marked as having a value.
+    void unpackOver(int from, int count, Column into, int at) {
         long[] numbers = into.numbers();
-        if (bytes != null) {
-            for (int row = 0; row < rows; row++) {
-                numbers[at + row] = smallest + (bytes[from + row] & BYTE_MAX);
-            }
-        } else if (ints != null) {
-            for (int row = 0; row < rows; row++) {
-                numbers[at + row] = smallest + (ints[from + row] & INT_MAX);
-            }
-        } else if (longs != null) {
-            for (int row = 0; row < rows; row++) {
-                numbers[at + row] = smallest + longs[from + row];
-            }
+        long mask = bits == Long.SIZE ? -1 : (1L << bits) - 1;
+        for (int row = 0, bit = from * bits; row < count; row++, bit += bits) {
+            long word = (long) LONGS.get(packed, bit >>> 3);
+            numbers[at + row] = smallest + (word >>> (bit & 7) & mask);
         }
-        into.setNulls(nulls, from, rows, at);
+        for (int row = nulls.nextSetBit(from);
+                row >= 0 && row < from + count;
+                row = nulls.nextSetBit(row + 1)) {
+            into.setNull(at + row - from);
+        }
     }
 }

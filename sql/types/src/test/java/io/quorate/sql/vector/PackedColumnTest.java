@@ -2,11 +2,15 @@ package io.quorate.sql.vector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +19,8 @@ class PackedColumnTest {
 
     private final Random random = new Random(7);
 
-    private static void isUnpacked(SqlType type, IntFunction<@Nullable Object> values) {
+    /// Returns the packed bytes for each row.
+    private static double isUnpacked(SqlType type, IntFunction<@Nullable Object> values) {
         Column column = new Column(type, ROWS);
         for (int row = 0; row < ROWS; row++) {
             column.set(row, values.apply(row));
@@ -25,9 +30,87 @@ class PackedColumnTest {
             int count = Math.min(ROWS - from, 500);
             Column unpacked = new Column(type, 503);
             packed.unpack(from, count, unpacked, 3);
+            if (!column.isNumber()) {
+                assertThat(encoded(unpacked, 3, count)).isEqualTo(encoded(column, from, count));
+            }
             for (int row = 0; row < count; row++) {
                 assertThat(String.valueOf(unpacked.get(3 + row)))
                         .isEqualTo(String.valueOf(column.get(from + row)));
+            }
+        }
+        return (double) packed.bytes() / ROWS;
+    }
+
+    private static ByteSlice encoded(Column column, int from, int count) {
+        return ColumnCodec.encodeObjects(
+                column, IntStream.range(from, from + count).toArray(), count);
+    }
+
+    private static Numeric decimal(long unscaled, int scale) {
+        return Numeric.of(BigDecimal.valueOf(unscaled, scale));
+    }
+
+    @Test
+    void aNumberTakesTheBitsOfItsRange() {
+        for (int bits = 1; bits < Long.SIZE; bits++) {
+            int unused = Long.SIZE - bits;
+            double bytes =
+                    isUnpacked(
+                            SqlType.INT8,
+                            row -> row % 50 == 1 ? null : (Object) (random.nextLong() >> unused));
+            assertThat(bytes).isLessThan((bits > 56 ? 64 : bits) / 8.0 + 0.25);
+        }
+    }
+
+    @Test
+    void decimalsOfOneScaleTakeTheBitsOfTheirRange() {
+        assertThat(
+                        isUnpacked(
+                                SqlType.NUMERIC,
+                                row ->
+                                        row % 9 == 0
+                                                ? null
+                                                : decimal(random.nextInt(-30_000, 30_000), 2)))
+                .isLessThan(2.25);
+        assertThat(isUnpacked(SqlType.NUMERIC, row -> decimal(row % 5 == 0 ? row : 0, 2)))
+                .isLessThan(1.5);
+        for (int bits = 1; bits <= Long.SIZE; bits++) {
+            int unused = Long.SIZE - bits;
+            for (int scale : new int[] {0, 127, 128}) {
+                isUnpacked(SqlType.NUMERIC, _ -> decimal(random.nextLong() >> unused, scale));
+            }
+        }
+    }
+
+    @Test
+    void oneOtherDecimalKeepsItsValue() {
+        for (Numeric other : List.of(Numeric.NAN, Numeric.NEGATIVE_INFINITY, decimal(7, 3))) {
+            isUnpacked(SqlType.NUMERIC, row -> row == 420 ? other : decimal(row, 2));
+        }
+    }
+
+    @Test
+    void aBatchTakesDecimalsInAnyFormOverAnyOther() {
+        List<IntFunction<@Nullable Object>> forms =
+                List.of(
+                        row -> decimal(row, 2),
+                        row -> decimal(row, row % 3),
+                        row -> decimal(row % 2, 1),
+                        row -> row % 2 == 0 ? null : decimal(-row, 4));
+        Column batch = new Column(SqlType.NUMERIC, ROWS);
+        String[] expected = new String[ROWS];
+        Arrays.fill(expected, "null");
+        for (int step = 0; step < 100; step++) {
+            IntFunction<@Nullable Object> form = forms.get(random.nextInt(forms.size()));
+            Column column = new Column(SqlType.NUMERIC, ROWS);
+            IntStream.range(0, ROWS).forEach(row -> column.set(row, form.apply(row)));
+            int at = random.nextInt(ROWS);
+            int count = random.nextInt(ROWS - at);
+            PackedColumn.of(column, ROWS).unpack(0, count, batch, at);
+            IntStream.range(0, count)
+                    .forEach(row -> expected[at + row] = String.valueOf(form.apply(row)));
+            for (int row = step % 7; row < ROWS; row += 7) {
+                assertThat(String.valueOf(batch.get(row))).isEqualTo(expected[row]);
             }
         }
     }

@@ -42,7 +42,7 @@ public final class ValueEncoding {
     private static final int NUMERIC_NAN = 1;
     private static final int NUMERIC_POSITIVE_INFINITY = 2;
     private static final int NUMERIC_NEGATIVE_INFINITY = 3;
-    private static final int NUMERIC_FINITE = 0;
+    static final int NUMERIC_FINITE = 0;
 
     private ValueEncoding() {}
 
