@@ -74,6 +74,16 @@ class PlanCliffsTest {
     }
 
     @Test
+    void aYearOfALongCalendarIsEstimatedAsAYearWithSales() throws SQLException {
+        assertThat(
+                        query(
+                                        connection,
+                                        "EXPLAIN SELECT s.id FROM sale s JOIN day d ON d.id = s.day WHERE d.year = 0")
+                                .getFirst())
+                .containsPattern(" rows=(19|20)\\d{3} ");
+    }
+
+    @Test
     void aSerializableJoinReadsOnlyTheKeysThatItLooksUp() throws SQLException {
         execute(connection, "BEGIN ISOLATION LEVEL SERIALIZABLE");
         try {

@@ -80,7 +80,7 @@ public record Column(RelNode node, int slot) {
         return max;
     }
 
-    private double fewestRows() {
+    double fewestRows() {
         double rows = Double.POSITIVE_INFINITY;
         for (Column column = this; column != null; column = column.source(true)) {
             rows = Math.min(rows, Metadata.rows(column.node));

@@ -14,7 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.function.IntToDoubleFunction;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +31,19 @@ public final class Selectivities {
     /// Of predicates over the rows of a scan that begin at a slot.
     public static Selectivity ofScan(LogicalScan scan, int firstSlot) {
         return new Selectivity(
-                new Origins(slot -> slot < firstSlot ? null : new Column(scan, slot - firstSlot)));
+                new Origins(
+                        slot -> slot < firstSlot ? null : new Column(scan, slot - firstSlot),
+                        _ -> Double.POSITIVE_INFINITY));
     }
 
     /// The statistics of the columns of the node's inputs.
     static Selectivity.Columns ofInputs(RelNode node) {
-        return new Origins(slot -> Column.ofInputs(node, slot).origin());
+        return new Origins(
+                slot -> Column.ofInputs(node, slot).origin(),
+                slot ->
+                        node instanceof Join || node instanceof MultiJoin
+                                ? Column.ofInputs(node, slot).fewestRows()
+                                : Double.POSITIVE_INFINITY);
     }
 
     /// The fraction of row pairs that satisfy conjuncts of a join. A semi-join or anti-join counts right rows with one key once.
@@ -85,7 +94,13 @@ public final class Selectivities {
                 && Column.ofInputs(join, mirrored.slot()).constant() != null;
     }
 
-    private record Origins(IntFunction<@Nullable Column> origins) implements Selectivity.Columns {
+    private record Origins(IntFunction<@Nullable Column> origins, IntToDoubleFunction distinctLeft)
+            implements Selectivity.Columns {
+        @Override
+        public double distinctLeft(int slot) {
+            return distinctLeft.applyAsDouble(slot);
+        }
+
         @Override
         public @Nullable AnalyzedColumn of(int slot) {
             Column origin = origins.apply(slot);

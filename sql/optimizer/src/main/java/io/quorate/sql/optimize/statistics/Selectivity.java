@@ -32,6 +32,9 @@ public final class Selectivity {
     /// How many elements an array has that is not known yet.
     private static final int ELEMENTS = 10;
 
+    /// Numbers of distinct values that differ by less than this factor may be estimates of one set.
+    private static final double WIDER_FACTOR_MIN = 2;
+
     private final Columns columns;
     private final boolean restricted;
 
@@ -42,6 +45,11 @@ public final class Selectivity {
 
         /// The rows of the column's table if the column is a unique key, which needs no ANALYZE; else 0.
         double distinctByKey(int slot);
+
+        /// The most distinct values of the column that filters leave to a join.
+        default double distinctLeft(int slot) {
+            return Double.POSITIVE_INFINITY;
+        }
 
         /// The selectivity of a call that an inverted index could narrow; null for any other conjunct.
         @Nullable Double byTerms(Expr conjunct);
@@ -273,8 +281,11 @@ public final class Selectivity {
 
     /// @param left without casts, as the other
     private double equality(Expr left, Expr right) {
-        if (left instanceof Expr.ColumnRef && right instanceof Expr.ColumnRef) {
-            double distinct = Math.max(distinct(left), distinct(right));
+        if (left instanceof Expr.ColumnRef first && right instanceof Expr.ColumnRef second) {
+            double distinct =
+                    distinct(first) > distinct(second)
+                            ? sharedDistinct(first, second)
+                            : sharedDistinct(second, first);
             return distinct < 1 ? EQUAL : 1 / distinct;
         }
         boolean isLeft = left instanceof Expr.ColumnRef;
@@ -291,6 +302,18 @@ public final class Selectivity {
                         && shares.isComparableWith(constant.type())
                 ? shares.equalTo(constant)
                 : shares.equalToAny();
+    }
+
+    /// The number of values over which a join of two columns spreads. A filter is assumed to keep
+    /// values that the other column has, as one year of a long calendar is a year with sales.
+    ///
+    /// @param wider the column with more distinct values
+    private double sharedDistinct(Expr.ColumnRef wider, Expr.ColumnRef narrower) {
+        double few = distinct(narrower);
+        double many = distinct(wider);
+        return few < 1 || many < WIDER_FACTOR_MIN * few
+                ? many
+                : Math.max(few, Math.min(many, columns.distinctLeft(wider.slot())));
     }
 
     private double distinct(Expr column) {
