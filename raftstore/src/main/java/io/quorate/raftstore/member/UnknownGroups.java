@@ -74,7 +74,9 @@ public final class UnknownGroups {
         lock.lock();
         try {
             Heard last = heard.remove(group);
-            return last == null ? null : last.fromCandidate();
+            return last == null || env.clock().nanos() - last.lastNanos() > patienceNanos
+                    ? null
+                    : last.fromCandidate();
         } finally {
             lock.unlock();
         }
