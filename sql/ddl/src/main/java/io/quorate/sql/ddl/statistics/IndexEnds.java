@@ -19,6 +19,7 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.internal.InternalTransaction;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,10 +33,15 @@ public final class IndexEnds implements HighestValues {
 
     private static final long AGE_NANOS_MAX = Duration.ofSeconds(5).toNanos();
     private static final long WAIT_NANOS_MAX = Duration.ofMillis(50).toNanos();
+    private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int INDEXES_MAX = 4_096;
 
     private final Env env;
     private final SchemaManager schemas;
+
+    // The current second by the node's clock, and how long planners have waited in it.
+    private final AtomicLong waitSecond = new AtomicLong();
+    private final AtomicLong waitedNanos = new AtomicLong();
 
     /// Guarded by its own monitor.
     private final LruMap<IndexId, End> ends = new LruMap<>(INDEXES_MAX);
@@ -71,8 +77,20 @@ public final class IndexEnds implements HighestValues {
         }
         Promise<End> refreshed = new Promise<>();
         env.tasks().start("index-end", () -> refresh(id, table, index, refreshed));
-        End end = refreshed.await(env, WAIT_NANOS_MAX);
+        End end = await(refreshed);
         return end == null ? before : end.value();
+    }
+
+    /// Waits within the node's budget for this second, so that many partitions do not add up.
+    private @Nullable End await(Promise<End> refreshed) {
+        long beganNanos = env.clock().nanos();
+        long second = beganNanos / SECOND_NANOS;
+        if (waitSecond.getAndSet(second) != second) {
+            waitedNanos.set(0);
+        }
+        End end = refreshed.await(env, WAIT_NANOS_MAX - waitedNanos.get());
+        waitedNanos.addAndGet(env.clock().nanos() - beganNanos);
+        return end;
     }
 
     private static @Nullable IndexDescriptor indexOn(TableDescriptor table, int columnId) {
