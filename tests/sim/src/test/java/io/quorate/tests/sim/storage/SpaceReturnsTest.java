@@ -145,12 +145,16 @@ final class SpaceReturnsTest {
                     reader.execute("SELECT count(*) FROM t");
                 });
         updateAndSettle(100);
-        // RocksDB compacts in real time, so the same writes leave more or less room.
+        // RocksDB compacts in real time, so the same writes leave more or less room. A node that
+        // needs a snapshot by then takes no more writes, so the disk has to shrink too.
         for (int round = 0; round < 10 && !(isFull() && isBehind()); round++) {
+            world.machine(SMALL).disk().limitBytes(SMALL_DISK_BYTES - round * (256L << 10));
             updateAndSettle(10);
         }
-        assertThat(isFull()).isTrue();
-        assertThat(isBehind()).isTrue();
+        assertThat(isFull())
+                .as("the disk is full, with %s bytes of files", fileBytes(SMALL))
+                .isTrue();
+        assertThat(isBehind()).as("the node is behind").isTrue();
 
         isEngineStopped = true;
         world.run(env, reader::close);
