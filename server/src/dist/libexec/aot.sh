@@ -1,9 +1,15 @@
 # shellcheck shell=bash disable=SC2154
 # Finds the JVM's ahead-of-time (AOT) cache. Sourced after jvm.sh, with `home` set to the installation.
 
-# The JVM uses no cache whose checksum is wrong. Method profiles are neither recorded nor replayed: they speed up the
-# first minute, but warm code then takes over 5 % more CPU time.
-aot_flags=(-XX:+VerifySharedSpaces -Xlog:aot=off -Xlog:cds=off -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
+# The JVM uses no cache whose checksum is wrong.
+aot_flags=(-XX:+VerifySharedSpaces -Xlog:aot=off -Xlog:cds=off -XX:+UnlockDiagnosticVMOptions)
+
+# A trained method first runs as C1 code without profiling (tier 2), which is much faster than with it (tier 3). These
+# flags keep it there until it has been called 10,000 times and C2's queue is short; by default the JVM stops waiting for
+# the queue after 2,000 calls, or 16,384 iterations of a loop. Methods that were only inlined in training are compiled
+# after 200 calls, not 20,000.
+aot_profile_flags=(-XX:Tier2ProfileDelayFactor=50 -XX:TieredOldPercentage=100000 -XX:Tier2BackedgeNotifyFreqLog=18
+  -XX:Tier0ProfileDelayFactor=1)
 
 # A cache needs the jars in the order of its training, and the order of lib/* depends on the file system.
 export_class_path() {
@@ -79,16 +85,17 @@ is_usable_aot_cache() {
 configure_aot() {
   local cache directory options="${jvm[*]} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
   local own_archive='-Xshare|-XX:(AOT|Shared(Archive|ClassList)File|DumpLoadedClassList|ArchiveClassesAtExit)'
-  case ${QUORATE_AOT:-auto} in
-    auto | wait) ;;
-    off) return ;;
-    *) fail "QUORATE_AOT is '$QUORATE_AOT'; set it to auto, wait or off." ;;
-  esac
+  local mode=${QUORATE_AOT:-auto} replay=("${aot_profile_flags[@]}")
+  if [ "$mode" = off ]; then return; fi
+  [[ $mode =~ ^(auto|wait|(wait,)?(classes|profiles))$ ]] ||
+    fail "QUORATE_AOT is '$mode'; set it to auto, wait, off, classes, profiles, wait,classes or wait,profiles."
+  # A node runs for long, and profiles make its warm code about 6 % slower.
+  if [[ $mode = *classes || ($1 = node && $mode != *profiles) ]]; then replay=(-XX:-AOTReplayTraining); fi
   # The JVM refuses to start with a cache and one of these options.
   if [[ $options =~ $own_archive ]] || ! type cat cksum find mkdir >/dev/null 2>&1; then return; fi
 
   cache="$(find_aot_cache)"
-  if [ "${QUORATE_AOT:-}" = wait ]; then
+  if [[ $mode = wait* ]]; then
     if ! (configure_training_jvm 2>/dev/null && is_usable_aot_cache "$cache"); then
       directory="$(aot_directory create)" ||
         fail "no private directory for the AOT cache; set XDG_CACHE_HOME to one that only this user can write."
@@ -100,6 +107,6 @@ configure_aot() {
     (nice -n 19 "$home/libexec/train-aot-beside" $$ </dev/null >/dev/null 2>&1 &)
   fi
   if [ -n "$cache" ]; then
-    jvm=("${jvm[0]}" -XX:AOTCache="$cache" "${aot_flags[@]}" "${jvm[@]:1}") # the user's options come last and win
+    jvm=("${jvm[0]}" -XX:AOTCache="$cache" "${aot_flags[@]}" "${replay[@]}" "${jvm[@]:1}") # the user's options come last and win
   fi
 }

@@ -1,4 +1,4 @@
-/// The AOT training run: a throwaway cluster under a typical load, from which the JVM records the classes in use.
+/// The AOT training run: a throwaway cluster under a typical load, from which the JVM records classes and method profiles.
 @NullMarked
 package io.quorate.server.training;
 

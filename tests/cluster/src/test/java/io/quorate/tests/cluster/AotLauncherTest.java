@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// How the launcher finds and trains AOT caches. The scripts are the real ones. The JVM is a script that counts its
 /// training runs and prints its arguments. `sleep` is shortened, and `nice` keeps the priority.
@@ -158,6 +160,24 @@ final class AotLauncherTest {
         assertThat(Subprocess.run(1, launcher("status"))).contains("no private directory");
         environment.remove("QUORATE_AOT");
         assertThat(cacheOf("status")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "auto, start, true", "auto, lab, true", "wait, status, true", "auto, node, false",
+        "profiles, node, true", "'wait,profiles', node, true", "classes, start, false",
+                "'wait,classes', demo, false"
+    })
+    void onlyANodeLeavesTheProfilesOutByDefault(String mode, String subcommand, boolean replays)
+            throws IOException {
+        Subprocess.run(0, command(home.resolve("libexec/train-aot").toString()));
+        environment.put("QUORATE_AOT", mode);
+        environment.put("FREE", "0");
+        String line =
+                Subprocess.run(
+                        0, command(home.resolve("bin/quorate").toString(), subcommand, "--help"));
+        assertThat(line).contains("-XX:AOTCache=");
+        assertThat(line.contains("-XX:-AOTReplayTraining")).isEqualTo(!replays);
     }
 
     @Test
