@@ -35,6 +35,9 @@ public interface MemoryClaim {
     /// again when it grows. From any thread.
     void standAside();
 
+    /// Notes whether the session's statement waits in the queue of another node.
+    default void setQueuedElsewhere(boolean isQueued) {}
+
     /// Runs work during which [#awaitRoom] returns at once.
     void withoutWaiting(Runnable work);
 }

@@ -91,6 +91,7 @@ final class DelegateRun {
         } finally {
             parts.session().transactions().completion().rollback();
             parts.workspaces().closeAll();
+            parts.claim().endStatement(false);
             parts.claim().release();
             parts.notices().take();
             sequences.discard();
@@ -143,7 +144,11 @@ final class DelegateRun {
                         sequenceState.current(),
                         sequenceState.lastOid(),
                         sequences.changes(schema).drawn());
-        refusal = isLikelyAgain(error) ? Refusal.UNSUITED : Refusal.PASSING;
+        if (work.isQueued()) {
+            refusal = Refusal.QUEUED;
+        } else {
+            refusal = isLikelyAgain(error) ? Refusal.UNSUITED : Refusal.PASSING;
+        }
         if (refusal == Refusal.UNSUITED) {
             delegate.forget(call);
         }

@@ -11,6 +11,7 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.monitor.StatementKey;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.plan.explain.PlanReport;
@@ -24,6 +25,7 @@ import io.quorate.sql.session.forward.ForwardWire;
 import io.quorate.sql.session.forward.KeyLeaders;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.forward.RowBytes;
+import io.quorate.sql.session.overload.SessionClaim;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.Fact;
@@ -94,6 +96,7 @@ final class DelegateWork {
     private NestedTables nestedTables = NestedTables.NONE;
     private List<Notification> notifications = List.of();
     private boolean isMisplaced;
+    private boolean isQueued;
 
     DelegateWork(
             Env env,
@@ -229,6 +232,7 @@ final class DelegateWork {
         CompiledPlan plan = statement.planFor(session.schema());
         RowBytes rows =
                 new RowBytes(requireTypes(RowBytes.typesOf(plan.physical()), call.columnTypes()));
+        awaitMemory(handle, plan);
         // Planning does not count, or a plan that is slow to make would never reach the cache.
         lease.limitStep(TimeUnit.MILLISECONDS.toNanos(request.limitMillis()));
         DeferredChecks.Mark earlierChecks = transactions.deferred().mark();
@@ -245,6 +249,7 @@ final class DelegateWork {
             }
             affectedRows = result.affectedRows();
         }
+        parts.claim().endStatement(true);
         requireTransferable();
         if (isFirstCall && request.routedBy() != null && plan.forwardability().keys().isEmpty()) {
             Home home = leaders.of(session.nestedTables().runs(), session.callsBeforeStatement());
@@ -272,6 +277,27 @@ final class DelegateWork {
                                 delegate.hasTemporary()
                                         ? ObjectNames.NONE
                                         : session.format().names()));
+    }
+
+    /// Waits in this node's queue if the statement is known to be large.
+    private void awaitMemory(StatementHandle handle, CompiledPlan plan) {
+        if (!request.mayQueue()) {
+            return;
+        }
+        SessionClaim claim = parts.claim();
+        claim.expect(
+                new StatementKey(
+                        session.principal().oid(), session.login().database(), handle.queryId()),
+                plan);
+        long ageNanos =
+                TimeUnit.MICROSECONDS.toNanos(request.clockMicros() - request.transactionMicros());
+        isQueued = !claim.beginForwarded(ageNanos, RunLease.QUEUE_NANOS - lease.elapsedNanos());
+        refuseIf(isQueued);
+    }
+
+    /// Whether the statement has not begun for lack of memory.
+    boolean isQueued() {
+        return isQueued;
     }
 
     /// Notes whether the next statement of a pipeline can do without a new timestamp.

@@ -27,6 +27,9 @@ final class RunLease {
     /// After this long, the gateway of a brief request may have gone on without the reply.
     private static final long LATE_NANOS = ForwardWire.SILENCE_NANOS * 3 / 4;
 
+    /// How long a request waits for memory. A brief statement that begins then still ends in time.
+    static final long QUEUE_NANOS = LATE_NANOS / 2;
+
     /// A brief commit that is still being refused then, as by full disks, is given up in time for the reply. Without one the
     /// gateway has to resolve the receipt, which needs a write too.
     private static final long COMMIT_NANOS = ForwardWire.SILENCE_NANOS * 7 / 8;

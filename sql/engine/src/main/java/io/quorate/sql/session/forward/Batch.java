@@ -38,6 +38,7 @@ final class Batch {
     private final ReadLocks readLocks;
     private final Schema schema;
     private final Route route;
+    private boolean mayQueue;
     private final List<Candidate> statements = new ArrayList<>(1);
 
     /// For each statement of a leaf, the table locks and pins before it.
@@ -246,5 +247,14 @@ final class Batch {
         } else if (plan != null && why == Refusal.CONFLICT) {
             plan.contention().noteConflict();
         }
+    }
+
+    /// Lets the batch wait for the delegate's memory. Its sender has to send it again then.
+    void allowQueuing() {
+        mayQueue = true;
+    }
+
+    boolean mayQueue() {
+        return mayQueue;
     }
 }

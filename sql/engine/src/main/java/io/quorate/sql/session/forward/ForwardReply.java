@@ -70,7 +70,9 @@ public sealed interface ForwardReply {
         /// The statement needs its session, or is too large. That is likely to happen again.
         UNSUITED,
         /// The optimistic change of one row lost it to another transaction.
-        CONFLICT
+        CONFLICT,
+        /// The statement has not begun, and still waits for the delegate's memory. It is sent again.
+        QUEUED
     }
 
     /// What a request leaves, however it has ended.

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param session an encoded [SessionKey]
 /// @param clockMicros the gateway's `clock_timestamp()`
 /// @param limitMillis how long one statement may run; [#NO_LIMIT] in a routine run
+/// @param mayQueue whether it has one statement, which the gateway sends again if that is [queued][ForwardReply.Refusal#QUEUED]
 /// @param explain the format of a report that is wanted in place of rows
 /// @param routedBy absent for a sibling, which stays on its node
 public record ForwardRequest(
@@ -31,6 +32,7 @@ public record ForwardRequest(
         SequenceState sequences,
         Scope scope,
         long limitMillis,
+        boolean mayQueue,
         List<Call> calls,
         PlanReport.@Nullable Format explain,
         @Nullable RoutedBy routedBy) {

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.api.Session.Notification;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.plan.explain.PlanReport;
@@ -62,15 +63,31 @@ final class RequestSender {
         transactions = session.transactions();
     }
 
-    /// As [#send], for a batch of one statement.
+    /// As [#send], for a batch of one statement. A statement that waits for the delegate's memory is
+    /// sent again until its turn comes. It holds nothing there in between.
     Settled sendOne(
             Candidate statement,
             Schema schema,
             Route route,
             Home home,
             PlanReport.@Nullable Format explain) {
-        Batch batch = new Batch(transactions, schema, route);
-        return batch.add(statement) ? send(batch, home, explain) : unsent(schema);
+        boolean hasQueued = false;
+        try {
+            while (true) {
+                Batch batch = new Batch(transactions, schema, route);
+                batch.allowQueuing();
+                Settled reply = batch.add(statement) ? send(batch, home, explain) : unsent(schema);
+                if (!(reply instanceof Returned returned && returned.why() == Refusal.QUEUED)) {
+                    return reply;
+                }
+                hasQueued = true;
+                StatementMemory.claim().setQueuedElsewhere(true);
+            }
+        } finally {
+            if (hasQueued) {
+                StatementMemory.claim().setQueuedElsewhere(false);
+            }
+        }
     }
 
     /// Returns the outcome of a request that could not be sent.
@@ -100,7 +117,9 @@ final class RequestSender {
                 throw failed.error().toException();
             }
             case Returned returned -> {
-                node.countReturned();
+                if (returned.why() != Refusal.QUEUED) {
+                    node.countReturned();
+                }
                 if (Cancellation.isWanted()) {
                     // No second run will raise them.
                     call.relay(returned.remains().notices());
@@ -207,6 +226,7 @@ final class RequestSender {
                 sequenceState,
                 scope,
                 batch.isRoutineRun() ? ForwardRequest.NO_LIMIT : limitMillis(),
+                batch.mayQueue(),
                 calls,
                 explain,
                 routedBy);

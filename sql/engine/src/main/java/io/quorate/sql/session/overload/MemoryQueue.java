@@ -18,6 +18,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Divides a node's budget among the claims of its large transactions, and queues the requests that
@@ -171,7 +172,17 @@ public final class MemoryQueue {
 
     /// Waits until the ticket may use this many bytes in all. Throws QUERY_CANCELED.
     void acquire(Ticket ticket, long bytes, long transactionNanos) {
+        await(enqueue(ticket, bytes, transactionNanos), Cancellation::await);
+    }
+
+    /// As [#acquire], but returns false after a timeout or a cancel.
+    boolean acquireWithin(Ticket ticket, long bytes, long transactionNanos, long timeoutNanos) {
         Request request = enqueue(ticket, bytes, transactionNanos);
+        await(request, granted -> granted.await(env, timeoutNanos));
+        return request.granted().isDone();
+    }
+
+    private void await(Request request, Consumer<Promise<Boolean>> waiting) {
         if (request.granted().isDone()) {
             return;
         }
@@ -180,7 +191,7 @@ public final class MemoryQueue {
         trace.openSpan(env);
         try {
             watch();
-            Cancellation.await(request.granted());
+            waiting.accept(request.granted());
         } finally {
             withdraw(request);
             waits.record(env.clock().nanos() - beganNanos);

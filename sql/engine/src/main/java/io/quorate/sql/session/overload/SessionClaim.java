@@ -32,6 +32,7 @@ public final class SessionClaim implements MemoryClaim {
     private final MemoryQueue.Ticket ticket;
     private final AtomicLong usedBytes = new AtomicLong();
     private Shortage shortage;
+    private volatile boolean isQueuedElsewhere;
 
     // The transaction, which begins with its first request.
     private boolean isOpen;
@@ -63,15 +64,23 @@ public final class SessionClaim implements MemoryClaim {
         shortage = isQueued ? Shortage.WAIT : Shortage.IGNORE;
     }
 
-    /// Makes this the claim of a delegate. It counts on the delegate's node, but leaves waiting to
-    /// the gateway, so that no wait spans the queues of two nodes.
+    /// Makes this the claim of a delegate. It counts on the delegate's node, and waits only in
+    /// [#beginForwarded], so that no cycle spans the queues of two nodes.
     public void serveDelegate() {
         shortage = Shortage.RETURN_TO_GATEWAY;
     }
 
     /// Whether the session waits in the queue. From any thread.
     public boolean isWaiting() {
-        return ticket.isWaiting();
+        return ticket.isWaiting() || isQueuedElsewhere;
+    }
+
+    @Override
+    public void setQueuedElsewhere(boolean isQueued) {
+        isQueuedElsewhere = isQueued;
+        if (isQueued) {
+            standAside();
+        }
     }
 
     // Requests and transactions.
@@ -135,11 +144,31 @@ public final class SessionClaim implements MemoryClaim {
         isStarting = false;
         Long known = queue.sizes().bytesOf(statement);
         if (known != null && known > 0) {
-            long expected = Math.min(known, queue.budgetBytes() / EXPECTED_PARTS);
+            long expected = expectedOf(known);
             claim(startBytes + expected, expected / 8);
         } else if (known == null && !holdsLocks && plan != null && mayBeLarge(plan)) {
             claim(startBytes + Math.min(UNKNOWN_BYTES, queue.budgetBytes() / 32), 0);
         }
+    }
+
+    /// As [#beginStatement], on a delegate. Returns false if the statement is known to be large, and
+    /// its turn has not come in time. Its next request has the same place, by its age.
+    ///
+    /// @param ageNanos of the gateway's transaction
+    public boolean beginForwarded(long ageNanos, long timeoutNanos) {
+        isStarting = false;
+        Long known = statement == null ? null : queue.sizes().bytesOf(statement);
+        if (known == null || known == 0) {
+            return true;
+        }
+        transactionNanos = queue.env().clock().nanos() - ageNanos;
+        long expected = expectedOf(known);
+        return queue.acquireWithin(
+                ticket, startBytes + expected + expected / 8, transactionNanos, timeoutNanos);
+    }
+
+    private long expectedOf(long knownBytes) {
+        return Math.min(knownBytes, queue.budgetBytes() / EXPECTED_PARTS);
     }
 
     /// Records the size of the statement.
