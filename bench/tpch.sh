@@ -30,10 +30,10 @@ for side in Quorate PostgreSQL; do
   port=$q_port
   if [ "$side" = PostgreSQL ]; then port=$pg_port; fi
   start=$(date +%s%N)
-  {
+  { # one transaction, which makes each COPY a bulk load
     cat bench/tpch/schema.sql
     for table in $tables; do echo "\\copy $table from '$work/rows/$table' delimiter '|'"; done
-  } | psql -qX -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$port" -U quorate quorate
+  } | psql -qX1 -v ON_ERROR_STOP=1 -f - -h 127.0.0.1 -p "$port" -U quorate quorate
   loaded=$(date +%s%N)
   ask "$port" quorate analyze
   echo "$side: loaded in $(((loaded - start) / 1000000)) ms, analysed in $((($(date +%s%N) - loaded) / 1000000)) ms"
