@@ -125,6 +125,27 @@ class PlanCliffsTest {
     }
 
     @Test
+    void aSubqueryWhoseMatchesSpillStillRunsOnce() throws SQLException {
+        String rows =
+                "SELECT sum((SELECT day FROM sale s WHERE s.customer = c.id ORDER BY day DESC LIMIT 1)) FROM customer c";
+        // 31 * customer + day is the hash, so many keys share one.
+        String sums =
+                "SELECT sum((SELECT sum(id) + count(*) FROM sale s WHERE s.customer = c.id AND s.day = c.id + 1)) FROM customer c";
+        List<String> inMemory = query(connection, sums);
+        execute(connection, "BEGIN", "SET LOCAL work_mem = '64kB'");
+        try {
+            assertThat(query(connection, rows)).containsExactly("72440");
+            assertThat(query(connection, sums)).isEqualTo(inMemory).doesNotContainNull();
+            assertThat(List.of(keysRead(rows), keysRead(sums)))
+                    .allMatch(keys -> keys <= 3 * 20_300);
+            execute(connection, "SET LOCAL temp_file_limit = 0");
+            assertThat(query(connection, rows + " WHERE id < 5")).hasSize(1);
+        } finally {
+            execute(connection, "ROLLBACK");
+        }
+    }
+
+    @Test
     void rowsThatNoArgumentAsksForRaiseNoError() throws SQLException {
         execute(
                 connection,

@@ -90,7 +90,7 @@ public final class CommonOperators {
                     switch (frame.find(new CommonTable.Key(node.id()))) {
                         case CommonTable table -> table.read();
                         case HeldRows workingTable -> workingTable.read();
-                        case GroupedRuns.Matches matches -> new HeldRows.ListSource(matches.rows());
+                        case GroupedRuns.Matches matches -> matches.read();
                         case null, default ->
                                 throw Check.unreachable("a common table is read inside its WITH");
                     };

@@ -2,18 +2,14 @@ package io.quorate.sql.exec.runtime;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Trace;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.exec.spill.Account;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.value.HeapSize;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// most twice the work of the better way (the ski rental problem).
 public final class GroupedRuns implements Frame.Resource {
     /// The matches of one invocation's keys, as a common table.
-    public record Matches(List<@Nullable Object[]> rows) {}
-
-    private static final long LIST_BYTES = 48;
+    public interface Matches {
+        RowSource read();
+    }
 
     /// The SQLSTATE classes of errors that a row's values can cause: besides data exceptions, those
     /// of domains, of names that are looked up, and of routines.
@@ -37,8 +33,7 @@ public final class GroupedRuns implements Frame.Resource {
     private final GroupedPlan grouped;
     private final Frame home;
     private final SqlType[] types;
-    private final Account account;
-    private @Nullable Map<GroupKey, List<@Nullable Object[]>> matches;
+    private @Nullable MatchTable matches;
 
     /// Whether all further invocations run in the same way.
     private boolean isDecided;
@@ -66,7 +61,7 @@ public final class GroupedRuns implements Frame.Resource {
         this.grouped = grouped;
         this.home = home;
         types = GroupKey.types(grouped.keyTypes());
-        account = home.run().workspace().spillable();
+
         // SERIALIZABLE would conflict with every writer of the tables.
         isDecided = grouped.replacesSearch() && home.context().statement().validatesReads();
     }
@@ -94,15 +89,17 @@ public final class GroupedRuns implements Frame.Resource {
             isDecided = true;
             matches = tryCompute();
         }
-        GroupKey key = matches == null ? null : keyOf(invocation);
-        if (matches == null || key == null) {
+        MatchTable table = matches;
+        GroupKey key = table == null ? null : keyOf(invocation);
+        if (table == null || key == null) {
             Operator operator = invocation.operator(single);
             return isDecided ? operator : new Counted(operator);
         }
-        List<@Nullable Object[]> found = matches.get(key);
-        invocation.put(
-                new CommonTable.Key(GroupedPlan.MATCHES),
-                new Matches(found == null ? withoutRows(invocation) : found));
+        Matches found =
+                grouped.calls().isEmpty()
+                        ? () -> table.read(key)
+                        : () -> aggregates(table.read(key), invocation);
+        invocation.put(new CommonTable.Key(GroupedPlan.MATCHES), found);
         return invocation.operator(grouped.rest());
     }
 
@@ -124,52 +121,52 @@ public final class GroupedRuns implements Frame.Resource {
         }
     }
 
-    private List<@Nullable Object[]> withoutRows(Frame invocation) {
-        if (grouped.calls().isEmpty()) {
-            return List.of();
+    /// Returns the one match of a key, or else the aggregates of no rows.
+    private RowSource aggregates(RowSource found, Frame invocation) {
+        try (found) {
+            @Nullable Object[] row = found.next();
+            return new HeldRows.ListSource(
+                    Collections.singletonList(row != null ? row : withoutRows(invocation)));
         }
-        return Collections.singletonList(
-                grouped.calls().stream()
-                        .map(call -> call.resolved().newAccumulator(invocation.call()).result())
-                        .toArray());
     }
 
-    /// Returns null if the matches do not fit in memory, or if one of them cannot be computed, which
-    /// the subquery may never ask for.
-    private @Nullable Map<GroupKey, List<@Nullable Object[]>> tryCompute() {
-        Map<GroupKey, List<@Nullable Object[]>> all = new HashMap<>();
+    private @Nullable Object[] withoutRows(Frame invocation) {
+        return grouped.calls().stream()
+                .map(call -> call.resolved().newAccumulator(invocation.call()).result())
+                .toArray();
+    }
+
+    /// Returns null if one of the matches cannot be computed, which the subquery may never ask for, or
+    /// if their files find no room.
+    private @Nullable MatchTable tryCompute() {
+        MatchTable all = new MatchTable(types, home.run().workspace());
+        try {
+            fill(all);
+            all.finish();
+            return all;
+        } catch (QuorateException failure) {
+            all.close();
+            if (failure.code() != ErrorCode.CONFIGURATION_LIMIT_EXCEEDED
+                    && failure.code() != ErrorCode.DISK_FULL) {
+                requireErrorOfValues(failure);
+            }
+            return null;
+        }
+    }
+
+    private void fill(MatchTable all) {
         Frame frame = home.invoke(Evaluator.NO_ROW);
         Operator operator = frame.operator(grouped.plan());
         try {
             operator.open();
-            @Nullable Object[] row = operator.next();
-            while (row != null && tryAdd(row, all)) {
+            for (@Nullable Object[] row = operator.next(); row != null; row = operator.next()) {
                 Cancellation.step();
-                row = operator.next();
+                all.add(row);
             }
-            if (row == null) {
-                return all;
-            }
-        } catch (QuorateException failure) {
-            requireErrorOfValues(failure);
         } finally {
             operator.close();
             frame.close();
         }
-        account.close();
-        return null;
-    }
-
-    private boolean tryAdd(@Nullable Object[] row, Map<GroupKey, List<@Nullable Object[]>> all) {
-        GroupKey key = new GroupKey(types, Arrays.copyOf(row, types.length));
-        if (GroupKey.hasNull(key.values())) {
-            return true; // NULL equals nothing
-        }
-        @Nullable Object[] columns = Arrays.copyOfRange(row, types.length, row.length);
-        List<@Nullable Object[]> rows = all.computeIfAbsent(key, _ -> new ArrayList<>(1));
-        long keyBytes = rows.isEmpty() ? HeapSize.MAP_ENTRY + key.heapBytes() + LIST_BYTES : 0;
-        rows.add(columns);
-        return account.tryTake(keyBytes + HeapSize.REFERENCE + HeapSize.of(columns));
     }
 
     private static void requireErrorOfValues(QuorateException failure) {
@@ -180,7 +177,9 @@ public final class GroupedRuns implements Frame.Resource {
 
     @Override
     public void close() {
-        account.close();
+        if (matches != null) {
+            matches.close();
+        }
     }
 
     /// Counts the keys that a single run reads.

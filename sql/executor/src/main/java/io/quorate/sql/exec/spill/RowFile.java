@@ -95,6 +95,11 @@ final class RowFile implements AutoCloseable {
         }
     }
 
+    /// Ends the current block early, so that reading it decodes fewer rows.
+    void endBlock() {
+        flush(unfinished());
+    }
+
     /// No more rows come.
     void finish() {
         ByteWriter out = Check.present(block, "a file is finished once");
