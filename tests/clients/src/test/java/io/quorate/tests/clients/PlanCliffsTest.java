@@ -165,6 +165,23 @@ class PlanCliffsTest {
     }
 
     @Test
+    void aGroupThatNoArgumentAsksForMayExceedTheMemory() throws SQLException {
+        execute(
+                connection,
+                "BEGIN",
+                "CREATE TABLE tag AS SELECT CASE WHEN g <= 40 THEN g ELSE 0 END item, md5(g::text) name FROM generate_series(1, 10000) g",
+                "ANALYZE tag",
+                "SET LOCAL work_mem = '64kB'");
+        try {
+            String sql =
+                    "SELECT sum(length((SELECT string_agg(name, ',') FROM tag WHERE item = g))) FROM generate_series(1, 40) g";
+            assertThat(query(connection, sql)).containsExactly("1280");
+        } finally {
+            execute(connection, "ROLLBACK");
+        }
+    }
+
+    @Test
     void aSubqueryComputesAVolatileCommonTableOnlyAsFarAsItReads() throws SQLException {
         execute(connection, "CREATE SEQUENCE drawn");
         assertThat(

@@ -2,7 +2,6 @@ package io.quorate.sql.exec.runtime;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Trace;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
@@ -25,9 +24,9 @@ public final class GroupedRuns implements Frame.Resource {
     }
 
     /// The SQLSTATE classes of errors that a row's values can cause: besides data exceptions, those
-    /// of domains, of names that are looked up, and of routines.
+    /// of domains, of names that are looked up, of routines, and of a lack of memory or disk.
     private static final Set<String> VALUE_ERROR_CLASSES =
-            Set.of("0A", "20", "21", "22", "23", "2F", "39", "3D", "3F", "42", "54", "P0");
+            Set.of("0A", "20", "21", "22", "23", "2F", "39", "3D", "3F", "42", "53", "54", "P0");
 
     private final PlanNode single;
     private final GroupedPlan grouped;
@@ -137,7 +136,7 @@ public final class GroupedRuns implements Frame.Resource {
     }
 
     /// Returns null if one of the matches cannot be computed, which the subquery may never ask for, or
-    /// if their files find no room.
+    /// if they find no room.
     private @Nullable MatchTable tryCompute() {
         MatchTable all = new MatchTable(types, home.run().workspace());
         try {
@@ -146,10 +145,7 @@ public final class GroupedRuns implements Frame.Resource {
             return all;
         } catch (QuorateException failure) {
             all.close();
-            if (failure.code() != ErrorCode.CONFIGURATION_LIMIT_EXCEEDED
-                    && failure.code() != ErrorCode.DISK_FULL) {
-                requireErrorOfValues(failure);
-            }
+            requireErrorOfValues(failure);
             return null;
         }
     }
