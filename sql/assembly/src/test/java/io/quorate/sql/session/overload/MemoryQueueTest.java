@@ -97,6 +97,22 @@ class MemoryQueueTest {
     }
 
     @Test
+    void aRoleKeepsItsTurnWhileItsRequestIsSentAgain() {
+        Client first = new Client("first", 1).grow(100 * MB);
+        MemoryQueue.Ticket forwarded = new MemoryQueue.Ticket(2);
+        new Client("b", 2)
+                .run(_ -> {
+                    while (!queue.acquireWithin(forwarded, 100 * MB, 0, 750_000_000L)) {
+                        admitted.add("timeout");
+                    }
+                });
+        new Client("a", 1).grow(100 * MB);
+        pass(1000);
+        first.end();
+        assertThat(admitted).containsExactly("first", "timeout", "b");
+    }
+
+    @Test
     void transactionsThatAllWantMoreFinishOneAfterTheOther() {
         List<Client> clients = new ArrayList<>();
         for (int i = 0; i < 5; i++) {

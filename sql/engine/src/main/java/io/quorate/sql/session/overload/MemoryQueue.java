@@ -60,7 +60,8 @@ public final class MemoryQueue {
     private final LongAdder refusals;
 
     /// The requests by role, with the role whose turn is next in front. A session has at most one.
-    /// Guarded by this, as are all fields below.
+    /// A role that withdraws its last request keeps its turn while others wait, since a forwarded
+    /// statement comes again. Guarded by this, as are all fields below.
     private final SequencedMap<Long, NavigableSet<Request>> waiting = new LinkedHashMap<>();
 
     /// The same roles, in the order of their turns to become unlimited. With one order for both, a
@@ -267,15 +268,11 @@ public final class MemoryQueue {
         Ticket ticket = request.ticket();
         ticket.request = null;
         pausedBytes -= ticket.claimedBytes;
-        waiting.computeIfPresent(
-                ticket.role,
-                (_, ofRole) -> {
-                    ofRole.remove(request);
-                    return ofRole.isEmpty() ? null : ofRole;
-                });
-        if (!waiting.containsKey(ticket.role)) {
-            unlimitedTurns.remove(ticket.role);
-        }
+        requestsOf(ticket.role).remove(request);
+    }
+
+    private NavigableSet<Request> requestsOf(long role) {
+        return Check.present(waiting.get(role), "the role has a turn");
     }
 
     private void dispatch() {
@@ -287,8 +284,12 @@ public final class MemoryQueue {
     /// Returns the request to grant now, or null if all have to wait. A request is passed only if
     /// the running holders could not make room for it, so that it waits to become unlimited.
     private @Nullable Request next() {
-        if (unlimited == null && !unlimitedTurns.isEmpty()) {
-            return Check.present(waiting.get(unlimitedTurns.getFirst()), "the role waits").first();
+        if (unlimited == null) {
+            for (long role : unlimitedTurns) {
+                if (!requestsOf(role).isEmpty()) {
+                    return requestsOf(role).first();
+                }
+            }
         }
         for (NavigableSet<Request> ofRole : waiting.values()) {
             for (Request request : ofRole) {
@@ -312,8 +313,11 @@ public final class MemoryQueue {
         Ticket ticket = request.ticket();
         boolean fits = fits(request, claimedBytes);
         dequeue(request);
-        NavigableSet<Request> others = waiting.get(ticket.role);
-        if (others != null) {
+        NavigableSet<Request> others = requestsOf(ticket.role);
+        if (others.isEmpty()) {
+            waiting.remove(ticket.role);
+            unlimitedTurns.remove(ticket.role);
+        } else {
             waiting.putLast(ticket.role, others);
             if (!fits) {
                 unlimitedTurns.addLast(ticket.role);
@@ -383,11 +387,15 @@ public final class MemoryQueue {
 
     /// Returns whether requests still wait.
     private synchronized boolean checkHolders() {
-        if (!waiting.isEmpty()) {
+        if (waitingCount() > 0) {
             setAsideStalled();
             dispatch();
         }
-        isWatched = !waiting.isEmpty();
+        isWatched = waitingCount() > 0;
+        if (!isWatched) {
+            waiting.clear();
+            unlimitedTurns.clear();
+        }
         return isWatched;
     }
 }
