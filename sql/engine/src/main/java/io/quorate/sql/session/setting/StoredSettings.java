@@ -34,6 +34,11 @@ public final class StoredSettings {
     /// The last catalog version with which `followed` was compared.
     private long followedVersion = -1;
 
+    /// The value of `log_statement`, which every statement reads, and the catalog version that has it.
+    private @Nullable Value loggedStatements;
+
+    private long loggedStatementsVersion = -1;
+
     /// A stored value, and the level that has it.
     public record Value(String text, SettingSource source) {}
 
@@ -85,7 +90,11 @@ public final class StoredSettings {
     public @Nullable Value ofCluster(String name) {
         Catalog now = catalog.get();
         if (name.equals(LogSettings.STATEMENT)) {
-            return loggedStatementsIn(now);
+            if (now.version() != loggedStatementsVersion) {
+                loggedStatementsVersion = now.version();
+                loggedStatements = loggedStatementsIn(now);
+            }
+            return loggedStatements;
         }
         String text = ClusterSettings.valueOf(name, now, database);
         if (text == null) {
