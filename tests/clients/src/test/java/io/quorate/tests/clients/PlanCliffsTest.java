@@ -3,6 +3,7 @@ package io.quorate.tests.clients;
 import static io.quorate.tests.clients.Rows.execute;
 import static io.quorate.tests.clients.Rows.query;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -176,6 +177,23 @@ class PlanCliffsTest {
             String sql =
                     "SELECT sum(length((SELECT string_agg(name, ',') FROM tag WHERE item = g))) FROM generate_series(1, 40) g";
             assertThat(query(connection, sql)).containsExactly("1280");
+        } finally {
+            execute(connection, "ROLLBACK");
+        }
+    }
+
+    @Test
+    void aCommonTableThatFailedToSpillIsNotReadAgain() throws SQLException {
+        String sql =
+                "WITH c AS MATERIALIZED (SELECT id, md5(id::text) name FROM sale) SELECT count((SELECT name FROM c WHERE id = g LIMIT 1)) FROM generate_series(1, 400) g";
+        execute(
+                connection,
+                "BEGIN",
+                "SET LOCAL work_mem = '64kB'",
+                "SET LOCAL temp_file_limit = 16");
+        try {
+            assertThatThrownBy(() -> query(connection, sql))
+                    .hasFieldOrPropertyWithValue("SQLState", "53400");
         } finally {
             execute(connection, "ROLLBACK");
         }

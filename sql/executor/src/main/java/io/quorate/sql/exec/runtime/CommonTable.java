@@ -26,6 +26,11 @@ public final class CommonTable implements Frame.Resource {
     private @Nullable HeldRows tail;
     private @Nullable Operator source;
     private @Nullable QuorateException failure;
+
+    /// An error of the buffer, which may have lost rows by it. A speculative reader may discard the
+    /// error, so every later read raises it again.
+    private @Nullable QuorateException bufferFailure;
+
     private long size;
     private boolean isComplete;
 
@@ -58,12 +63,23 @@ public final class CommonTable implements Frame.Resource {
     }
 
     private @Nullable Object @Nullable [] pull() {
+        requireBuffer();
         @Nullable Object[] row = isComplete ? null : compute();
         if (row == null) {
             isComplete = true;
             closeSource();
             return null;
         }
+        try {
+            append(row);
+        } catch (QuorateException error) {
+            bufferFailure = error;
+            throw error;
+        }
+        return row;
+    }
+
+    private void append(@Nullable Object[] row) {
         HeldRows last = tail;
         if (last == null) {
             last = frame.run().workspace().holdRows();
@@ -72,7 +88,12 @@ public final class CommonTable implements Frame.Resource {
         }
         last.add(row);
         size++;
-        return row;
+    }
+
+    private void requireBuffer() {
+        if (bufferFailure != null) {
+            throw bufferFailure;
+        }
     }
 
     /// Whether computing the remaining rows goes unnoticed: it locks no row, calls no volatile
@@ -140,6 +161,7 @@ public final class CommonTable implements Frame.Resource {
 
         @Override
         public @Nullable Object @Nullable [] next() {
+            requireBuffer();
             if (position == size) {
                 @Nullable Object[] row = pull();
                 position = size;
@@ -151,7 +173,12 @@ public final class CommonTable implements Frame.Resource {
             if (segment == segments.size() - 1) {
                 sealIfSpilled();
             }
-            return segments.get(segment).get(position++ - segmentStart);
+            try {
+                return segments.get(segment).get(position++ - segmentStart);
+            } catch (QuorateException error) {
+                bufferFailure = error; // the first read writes the file's last block
+                throw error;
+            }
         }
 
         @Override

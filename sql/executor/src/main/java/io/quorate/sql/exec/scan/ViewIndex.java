@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.scan;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.exec.runtime.Frame;
@@ -69,7 +70,12 @@ final class ViewIndex implements SystemView.Scan, Frame.Resource {
                 && !isClosed
                 && visits > VISITS_MIN + context.schema().objects().tables().size()) {
             storage = new Storage(workspace.holdRows(), workspace.spillable());
-            view.rows().produce(context, this);
+            try {
+                view.rows().produce(context, this);
+            } catch (QuorateException error) {
+                close(); // a speculative reader may discard the error, and the index lacks rows
+                throw error;
+            }
         }
         if (storage == null) {
             return null;
