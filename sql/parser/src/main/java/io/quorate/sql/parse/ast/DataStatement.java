@@ -204,8 +204,16 @@ public sealed interface DataStatement extends Statement {
                 Compound.@Nullable Row values,
                 int position)
                 implements MergeAction {
-            public Insert {
-                columns = List.copyOf(columns);
+            // NullAway can miss the annotation of `values` in a compact constructor.
+            public Insert(
+                    List<Target> columns,
+                    Overriding overriding,
+                    Compound.@Nullable Row values,
+                    int position) {
+                this.columns = List.copyOf(columns);
+                this.overriding = overriding;
+                this.values = values;
+                this.position = position;
             }
         }
 
