@@ -3,7 +3,6 @@ package io.quorate.tests.clients;
 import static io.quorate.tests.clients.Rows.execute;
 import static io.quorate.tests.clients.Rows.query;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -183,17 +182,19 @@ class PlanCliffsTest {
     }
 
     @Test
-    void aCommonTableThatFailedToSpillIsNotReadAgain() throws SQLException {
+    void aSubqueryComputesACommonTableAheadOnlyInMemory() throws SQLException {
         String sql =
                 "WITH c AS MATERIALIZED (SELECT id, md5(id::text) name FROM sale) SELECT count((SELECT name FROM c WHERE id = g LIMIT 1)) FROM generate_series(1, 400) g";
+        assertThat(keysRead(sql)).isBetween(20_000L, 21_000L);
         execute(
                 connection,
                 "BEGIN",
                 "SET LOCAL work_mem = '64kB'",
                 "SET LOCAL temp_file_limit = 16");
         try {
-            assertThatThrownBy(() -> query(connection, sql))
-                    .hasFieldOrPropertyWithValue("SQLState", "53400");
+            assertThat(query(connection, sql)).containsExactly("400");
+            execute(connection, "SET LOCAL temp_file_limit = -1");
+            assertThat(query(connection, sql.replace("400", "1500"))).containsExactly("1500");
         } finally {
             execute(connection, "ROLLBACK");
         }

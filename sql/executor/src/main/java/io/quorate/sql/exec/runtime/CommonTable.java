@@ -31,6 +31,9 @@ public final class CommonTable implements Frame.Resource {
     /// error, so every later read raises it again.
     private @Nullable QuorateException bufferFailure;
 
+    /// The row after the buffer's last, if [#tryComplete] computed it and found no memory for it.
+    private @Nullable Object @Nullable [] pending;
+
     private long size;
     private boolean isComplete;
 
@@ -66,12 +69,11 @@ public final class CommonTable implements Frame.Resource {
         requireBuffer();
         @Nullable Object[] row = isComplete ? null : compute();
         if (row == null) {
-            isComplete = true;
-            closeSource();
             return null;
         }
         try {
-            append(row);
+            tail().add(row);
+            size++;
         } catch (QuorateException error) {
             bufferFailure = error;
             throw error;
@@ -79,15 +81,14 @@ public final class CommonTable implements Frame.Resource {
         return row;
     }
 
-    private void append(@Nullable Object[] row) {
+    private HeldRows tail() {
         HeldRows last = tail;
         if (last == null) {
             last = frame.run().workspace().holdRows();
             tail = last;
             segments.add(last);
         }
-        last.add(row);
-        size++;
+        return last;
     }
 
     private void requireBuffer() {
@@ -96,10 +97,20 @@ public final class CommonTable implements Frame.Resource {
         }
     }
 
-    /// Whether computing the remaining rows goes unnoticed: it locks no row, calls no volatile
-    /// function, and ends.
-    boolean mayBeDrained() {
-        return isComplete || (!frame.run().evaluators().callsVolatileFunction() && isPlain(plan));
+    /// Computes the remaining rows as far as they fit in memory, if that locks no row and calls no
+    /// volatile function. Returns whether the table is complete.
+    boolean tryComplete() {
+        if (isComplete || frame.run().evaluators().callsVolatileFunction() || !isPlain(plan)) {
+            return isComplete;
+        }
+        for (@Nullable Object[] row = compute(); row != null; row = compute()) {
+            if (!tail().tryAddInMemory(row)) {
+                pending = row;
+                return false;
+            }
+            size++;
+        }
+        return true;
     }
 
     /// Whether a plan has no locks and no recursion, and reads no common table that may hide them.
@@ -114,6 +125,11 @@ public final class CommonTable implements Frame.Resource {
         if (failure != null) {
             throw failure;
         }
+        @Nullable Object[] row = pending;
+        if (row != null) {
+            pending = null;
+            return row;
+        }
         Cancellation.step();
         try {
             Operator running = source;
@@ -122,12 +138,17 @@ public final class CommonTable implements Frame.Resource {
                 source = running;
                 running.open();
             }
-            return running.next();
+            row = running.next();
         } catch (QuorateException error) {
             // A speculative reader may discard the error; the next one must not skip the row.
             failure = error;
             throw error;
         }
+        if (row == null) {
+            isComplete = true;
+            closeSource();
+        }
+        return row;
     }
 
     private void sealIfSpilled() {

@@ -84,7 +84,7 @@ public final class GroupedRuns implements Frame.Resource {
     private Operator next(Frame invocation) {
         if (!isDecided
                 && (runs++ >= grouped.worthwhileRuns() || keysRead >= grouped.worthwhileKeys())
-                && mayDrainOuterTables()) {
+                && tryCompleteOuterTables()) {
             isDecided = true;
             matches = tryCompute();
         }
@@ -102,11 +102,19 @@ public final class GroupedRuns implements Frame.Resource {
         return invocation.operator(grouped.rest());
     }
 
-    /// Whether the WITH queries around the subquery may be read further than single runs read them.
-    private boolean mayDrainOuterTables() {
-        return grouped.outerTables().stream()
-                .map(id -> home.find(new CommonTable.Key(id)))
-                .noneMatch(found -> found instanceof CommonTable table && !table.mayBeDrained());
+    /// Completes the WITH queries around the subquery, which the plan for all rows reads whole.
+    /// Returns false if one stays incomplete.
+    private boolean tryCompleteOuterTables() {
+        try {
+            return grouped.outerTables().stream()
+                    .map(id -> home.find(new CommonTable.Key(id)))
+                    .noneMatch(found -> found instanceof CommonTable table && !table.tryComplete());
+        } catch (QuorateException failure) {
+            // The table raises the error again if a single run reads that far.
+            requireErrorOfValues(failure);
+            isDecided = true;
+            return false;
+        }
     }
 
     /// Returns null if a key cannot be computed. Another condition may protect it in a single run.

@@ -44,17 +44,29 @@ public final class HeldRows implements Iterable<@Nullable Object[]>, AutoCloseab
         add(row, SLOT_BYTES);
     }
 
+    /// Adds a row if the rows are in memory and it fits there. Returns whether the row was added.
+    public boolean tryAddInMemory(@Nullable Object[] row) {
+        return file == null && tryHold(row, HeapSize.of(row) + SLOT_BYTES);
+    }
+
     private void add(@Nullable Object[] row, long bytes) {
         RowFile target = file;
         if (target == null) {
-            if (account.tryTake(bytes)) {
-                rowBytes += bytes;
-                rows.add(row);
+            if (tryHold(row, bytes)) {
                 return;
             }
             target = moveToFile();
         }
         target.add(row);
+    }
+
+    private boolean tryHold(@Nullable Object[] row, long bytes) {
+        if (!account.tryTake(bytes)) {
+            return false;
+        }
+        rowBytes += bytes;
+        rows.add(row);
+        return true;
     }
 
     /// Moves the rows to disk, to free their memory. Only before anything was read.
