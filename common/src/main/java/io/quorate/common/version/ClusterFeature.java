@@ -29,6 +29,9 @@ public enum ClusterFeature {
             7, "a record of garbage collection's safe point, running time or dropped rows"),
     LONG_VALUES(7, "a long value with keys of its own"),
     LARGE_REPLY_LIMIT(7, "a read that declines a large reply"),
+    BACKSLASH_STRINGS(7, "standard_conforming_strings = off"),
+    STORAGE_HINTS(7, "a storage parameter that is only shown"),
+    RESTRICT_VIOLATION(7, "the error code of a RESTRICT action"),
     ;
 
     private final int since;

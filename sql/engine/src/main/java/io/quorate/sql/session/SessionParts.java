@@ -137,6 +137,7 @@ final class SessionParts implements AutoCloseable {
             String own = value == null ? services.settings().ownValue(name) : null;
             return own == null ? value : new StoredSettings.Value(own, SettingSource.DEFAULT);
         });
+        settings.guardFeaturesWith(feature -> feature.require(services.env()));
         settings.readPostgresVersionsFrom(
                 () -> services.schemas().catalog().postgresVersionOf(login.database()),
                 () -> services.schemas().catalog().valuesVersionOf(login.database()));

@@ -51,6 +51,7 @@ import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.setting.StatementSettings;
+import io.quorate.sql.session.setting.StringSyntax;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.RecordedSession;
 import io.quorate.sql.session.state.SessionLogin;
@@ -90,6 +91,7 @@ public final class SqlSession
     private final SessionParts parts;
     private final SessionTransaction transactions;
     private final SessionScope session;
+    private final StringSyntax strings;
     private final Forwarder forwarder;
     private final Activity activity;
     private final TransactionTimeout transactionTimeout;
@@ -150,6 +152,7 @@ public final class SqlSession
                         services, login, hasDefaults, settings, services.catalogFunctions()::names);
         memory = parts.memory();
         session = parts.session();
+        strings = new StringSyntax(session.settings());
         transactions = session.transactions();
         transactionTimeout =
                 new TransactionTimeout(
@@ -272,8 +275,9 @@ public final class SqlSession
     // Preparing.
 
     @Override
-    public List<ScriptStatement> parseScript(String sql) {
+    public List<ScriptStatement> parseScript(String sent) {
         followSystemDefaults();
+        String sql = strings.read(sent);
         memory.forgetUnnamed();
         memory.endStatements();
         activity.receivesScript(sql);
@@ -348,8 +352,9 @@ public final class SqlSession
                 query.sql(), query.parameterTypes().stream().mapToInt(Integer::intValue).toArray());
     }
 
-    private StatementHandle parse(String sql, int[] parameterTypes) {
+    private StatementHandle parse(String sent, int[] parameterTypes) {
         followSystemDefaults();
+        String sql = strings.read(sent);
         forgetJustParsed();
         activity.receives(sql);
         noteStatement(sql);

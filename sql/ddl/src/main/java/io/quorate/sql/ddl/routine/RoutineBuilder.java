@@ -15,6 +15,7 @@ import io.quorate.sql.function.Volatility;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
+import io.quorate.sql.parse.lex.BackslashStrings;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -78,7 +79,7 @@ final class RoutineBuilder {
                         clauses.applyTo(defaults, kind, returnsSet));
         checkPolymorphism(routine);
         checkPseudoTypes(routine);
-        return routine;
+        return RoutineClauses.withStandardBody(routine, session.setting(BackslashStrings.SETTING));
     }
 
     private RoutineDescriptor.Body body(

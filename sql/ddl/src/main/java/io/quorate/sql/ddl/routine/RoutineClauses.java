@@ -9,6 +9,7 @@ import io.quorate.sql.function.Volatility;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.RoutineCommand.Attribute;
 import io.quorate.sql.parse.ast.SessionStatement;
+import io.quorate.sql.parse.lex.BackslashStrings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -73,6 +74,25 @@ final class RoutineClauses {
                 value("cost", text -> positive("COST", text), before.cost()),
                 rows,
                 settings(before.settings()));
+    }
+
+    /// Returns the routine with its quoted body in standard syntax, so that the body means the same for
+    /// every caller. The routine's own `standard_conforming_strings` decides how the body is read.
+    ///
+    /// @param defaultMode the value of that setting for a routine without a clause for it
+    static RoutineDescriptor withStandardBody(RoutineDescriptor routine, String defaultMode) {
+        String mode =
+                routine.attributes().settings().stream()
+                        .filter(each -> each.name().equals(BackslashStrings.SETTING))
+                        .map(RoutineDescriptor.Setting::value)
+                        .findAny()
+                        .orElse(defaultMode);
+        return mode.equals("off") && routine.body() instanceof RoutineDescriptor.Source source
+                ? routine.withBody(
+                        new RoutineDescriptor.Source(
+                                source.language(),
+                                BackslashStrings.toStandard(source.text(), _ -> {})))
+                : routine;
     }
 
     private <T> T value(String name, Function<String, T> read, T otherwise) {

@@ -57,6 +57,7 @@ import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.setting.StringSyntax;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
@@ -205,7 +206,8 @@ final class Body implements BodyRunner {
         Reservation syntax = bodies.memory().statement().syntax();
         long before = syntax.bytes();
         try {
-            for (ParsedStatement parsed : Parser.parseScript(script)) {
+            for (ParsedStatement parsed :
+                    Parser.parseScript(new StringSyntax(session.settings()).read(script))) {
                 action.accept(prepare(parsed.text(), parsed.statement()));
             }
         } finally {

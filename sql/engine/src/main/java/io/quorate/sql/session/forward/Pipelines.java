@@ -19,6 +19,7 @@ import io.quorate.sql.session.runner.Fact;
 import io.quorate.sql.session.runner.ForwardedResult;
 import io.quorate.sql.session.runner.Forwarding;
 import io.quorate.sql.session.runner.Route;
+import io.quorate.sql.session.setting.StringSyntax;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.txn.api.Isolation;
@@ -290,7 +291,10 @@ final class Pipelines {
             StatementHandle handle =
                     upcoming.prepared() instanceof StatementHandle prepared
                             ? prepared
-                            : statements.prepare(upcoming.sql(), upcoming.parameterTypes(), false);
+                            : statements.prepare(
+                                    new StringSyntax(session.settings()).readAhead(upcoming.sql()),
+                                    upcoming.parameterTypes(),
+                                    false);
             CompiledPlan plan =
                     handle == null ? null : statements.planner().validPlanOf(handle, schema);
             if (handle == null

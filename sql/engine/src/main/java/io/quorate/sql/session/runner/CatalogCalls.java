@@ -12,6 +12,7 @@ import io.quorate.sql.history.HistoryFunctions;
 import io.quorate.sql.session.replication.SlotFunctions;
 import io.quorate.sql.session.service.ClusterFunctions;
 import io.quorate.sql.session.service.SnapshotNames;
+import io.quorate.sql.session.setting.StringSyntax;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.system.PrivilegeFunctions;
 import io.quorate.sql.system.RelationSizes;
@@ -28,10 +29,15 @@ import io.quorate.txn.internal.InternalTransaction;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The functions that ask about the catalog, the cluster or the session's snapshot, found by their names.
 public final class CatalogCalls {
+    /// Matches the functions whose result is SQL text.
+    private static final Pattern DEFINITION_FUNCTION =
+            Pattern.compile("pg_get_(expr|\\w+def|function_arguments|function_sqlbody).*");
+
     private final SystemCatalog system;
     private final ClusterFunctions cluster;
     private final SessionScope session;
@@ -159,7 +165,10 @@ public final class CatalogCalls {
             return new RelationSizes(cluster.regions(), schema, session.principal())
                     .call(function, arguments);
         }
-        return system.call(function, arguments, schema, searchPath, session.format());
+        Object result = system.call(function, arguments, schema, searchPath, session.format());
+        return result instanceof String text && DEFINITION_FUNCTION.matcher(function).matches()
+                ? new StringSyntax(session.settings()).show(text)
+                : result;
     }
 
     /// As for a nested query, a plain INSERT must give up a snapshot that is only recent.

@@ -8,6 +8,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
 import io.quorate.sql.feed.slot.SlotStore;
+import io.quorate.sql.parse.lex.BackslashStrings;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.session.setting.ValueRule.Input;
 import io.quorate.sql.textsearch.Configuration;
@@ -172,7 +173,8 @@ final class SettingCatalog {
                 oneOf("md5", "scram-sha-256").checkedBy(TEXT));
         singleValue("quote_all_identifiers", "off", bool());
         applied(Settings.REPLICATION_ROLE, "origin", oneOf("origin", "replica", "local"));
-        singleValue("standard_conforming_strings", "on", bool());
+        applied(BackslashStrings.SETTING, "on", bool());
+        applied(StringSyntax.WARNING_SETTING, "on", bool());
         // A level is a least guarantee. Every commit meets the strongest.
         applied(
                 Settings.SYNCHRONOUS_COMMIT,

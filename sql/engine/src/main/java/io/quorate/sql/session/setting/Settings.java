@@ -5,11 +5,13 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.internal.login.HostRules;
+import io.quorate.sql.parse.lex.BackslashStrings;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.textsearch.Configuration;
 import java.util.ArrayList;
@@ -108,6 +110,7 @@ public final class Settings {
     private boolean hasSetTransactionTimeout;
     private BooleanSupplier isSuperuser = () -> false;
     private Consumer<String> roleResetGuard = _ -> {};
+    private Consumer<ClusterFeature> requireFeature = _ -> {};
     private BooleanSupplier isStandby = () -> false;
     private BooleanSupplier readsAll = () -> false;
     private BooleanSupplier hasVectorExtension = () -> false;
@@ -178,6 +181,11 @@ public final class Settings {
     /// @param guard takes the name of a role setting, and throws if RESET must not change it now
     void guardRoleResetsWith(Consumer<String> guard) {
         roleResetGuard = guard;
+    }
+
+    /// @param guard throws unless all nodes of the cluster have a feature
+    public void guardFeaturesWith(Consumer<ClusterFeature> guard) {
+        requireFeature = guard;
     }
 
     void askForReaderOfAll(BooleanSupplier answer) {
@@ -282,6 +290,10 @@ public final class Settings {
             return;
         }
         authorizeReset(name);
+        if (key(name).equals(BackslashStrings.SETTING)
+                && "off".equals(ValueRule.onOrOff(key(value)))) {
+            requireFeature.accept(ClusterFeature.BACKSLASH_STRINGS);
+        }
         if (key(name).equals(REPLICATION_ROLE)
                 && !value.equalsIgnoreCase("origin")
                 && !isSuperuser.getAsBoolean()) {

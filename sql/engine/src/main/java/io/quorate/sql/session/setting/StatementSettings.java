@@ -1,5 +1,6 @@
 package io.quorate.sql.session.setting;
 
+import io.quorate.sql.parse.lex.BackslashStrings;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import java.util.Locale;
@@ -25,7 +26,8 @@ public record StatementSettings(
         ReadConsistency readConsistency,
         long stalenessMillisMax,
         boolean forwards,
-        boolean traces) {
+        boolean traces,
+        boolean hasStandardStrings) {
     /// Which replicas answer reads, and how fresh.
     public enum ReadConsistency {
         LEADER,
@@ -65,7 +67,8 @@ public record StatementSettings(
                 ReadConsistency.valueOf(value.apply("read_consistency").toUpperCase(Locale.ROOT)),
                 SettingCatalog.STALENESS.amount(value.apply("max_staleness")),
                 value.apply("statement_forwarding").equals("on"),
-                value.apply("tracing").equals("on"));
+                value.apply("tracing").equals("on"),
+                value.apply(BackslashStrings.SETTING).equals("on"));
     }
 
     /// Returns how long a reader and a schema change may wait for each other from now on. The wait

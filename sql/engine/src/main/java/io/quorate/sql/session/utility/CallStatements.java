@@ -19,6 +19,7 @@ import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.SessionFunctions;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.setting.StringSyntax;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
@@ -89,7 +90,7 @@ final class CallStatements {
             throw DdlErrors.unsupported("language \"" + language + "\"", block.position());
         }
         try (BodyRunner body = functions.bodies().get().enterProcedure(context, true)) {
-            PlFunction.runBlock(block.code(), body);
+            PlFunction.runBlock(new StringSyntax(session.settings()).read(block.code()), body);
         }
     }
 

@@ -24,7 +24,9 @@ public final class Lexer implements LexicalErrors {
     private final String source;
     private final int length;
     private final LiteralScanner literals;
+    private final boolean hasEscapes;
     private int at;
+    private int tokenStart;
 
     /// Characters outside the basic plane take two units of the source and one position.
     private final boolean hasSurrogates;
@@ -33,6 +35,12 @@ public final class Lexer implements LexicalErrors {
     private int countedSurrogates;
 
     public Lexer(String source) {
+        this(source, false);
+    }
+
+    /// @param hasEscapes whether a backslash is an escape in ordinary literals too
+    Lexer(String source, boolean hasEscapes) {
+        this.hasEscapes = hasEscapes;
         this.source = source;
         this.length = source.length();
         this.hasSurrogates = source.codePointCount(0, length) != length;
@@ -41,8 +49,10 @@ public final class Lexer implements LexicalErrors {
 
     /// The next token; END again and again at the end.
     public Token next() {
+        tokenStart = length;
         skipBlanks();
         int start = at;
+        tokenStart = start;
         if (start >= length) {
             return token(TokenKind.END, "", start);
         }
@@ -54,11 +64,21 @@ public final class Lexer implements LexicalErrors {
             return number(start);
         }
         return switch (c) {
-            case '\'' -> string(start, literals.plain(start + 1, start));
+            case '\'' ->
+                    string(
+                            start,
+                            hasEscapes
+                                    ? literals.escaped(start + 1, start)
+                                    : literals.plain(start + 1, start));
             case '"' -> quotedName(start);
             case '$' -> dollar(start);
             default -> symbolOrOperator(start, c);
         };
+    }
+
+    /// Returns the index at which the last token began, also if that token was broken.
+    int tokenStart() {
+        return tokenStart;
     }
 
     /// A syntax error that quotes the source from `start` to `end`.
@@ -402,7 +422,7 @@ public final class Lexer implements LexicalErrors {
         return (c >= 'a' && c <= 'z') || isUpper(c) || c == '_' || c >= 0x80;
     }
 
-    private static boolean isNamePart(char c) {
+    static boolean isNamePart(char c) {
         return isNameStart(c) || isDigit(c) || c == '$';
     }
 
