@@ -364,6 +364,11 @@ public enum AvailableExtension {
                 || name.equals(AMCHECK.sqlName);
     }
 
+    /// Whether it can be moved to another schema.
+    public boolean isRelocatable() {
+        return this != PLPGSQL && this != PG_CRON;
+    }
+
     public boolean needsSuperuser() {
         return this == AMCHECK || this == PG_CRON;
     }

@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isReference whether every node keeps a copy of it
 /// @param notNulls one for each NOT NULL column if its database names those constraints; otherwise empty
 /// @param computed how far its indexes and rows are known to agree with corrected built-ins
+/// @param hints its storage parameters that are only shown, as `name=value`
 public record TableDescriptor(
         long oid,
         String schema,
@@ -80,7 +81,8 @@ public record TableDescriptor(
         boolean modifiersChecked,
         boolean isReference,
         List<NotNullDescriptor> notNulls,
-        ComputedData computed)
+        ComputedData computed,
+        List<String> hints)
         implements Relation, CatalogObject.InSchema {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
@@ -94,6 +96,7 @@ public record TableDescriptor(
         secondary = List.copyOf(secondary);
         checks = List.copyOf(checks);
         notNulls = List.copyOf(notNulls);
+        hints = List.copyOf(hints);
         foreignKeys = List.copyOf(foreignKeys);
         disabledForeignKeys = List.copyOf(disabledForeignKeys);
         triggers = List.copyOf(triggers);
@@ -661,7 +664,8 @@ public record TableDescriptor(
                 newModifiersChecked,
                 isReference,
                 notNulls,
-                newComputed);
+                newComputed,
+                hints);
     }
 
     private RecordCopy<TableDescriptor> sameVersion() {

@@ -55,7 +55,8 @@ public final class TableDraft {
                         false,
                         false,
                         List.of(),
-                        ComputedData.UNKNOWN));
+                        ComputedData.UNKNOWN,
+                        List.of()));
     }
 
     TableDraft(TableDescriptor previous) {
@@ -148,6 +149,11 @@ public final class TableDraft {
 
     public TableDraft placement(TablePlacement newPlacement) {
         table.set(TableDescriptor::placement).to(newPlacement);
+        return this;
+    }
+
+    public TableDraft hints(List<String> options) {
+        table.set(TableDescriptor::hints).to(options);
         return this;
     }
 

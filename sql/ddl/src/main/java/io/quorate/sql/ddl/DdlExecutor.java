@@ -48,6 +48,7 @@ import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.ExclusionChanges;
 import io.quorate.sql.ddl.table.HashSharding;
 import io.quorate.sql.ddl.table.IndexChanges;
+import io.quorate.sql.ddl.table.KeptHints;
 import io.quorate.sql.ddl.table.LikeClause;
 import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.ddl.table.PartitionBounds;
@@ -187,6 +188,7 @@ public final class DdlExecutor {
                                         .map(column ->
                                                 StoredExpressions.bound(column, table, session))
                                         .toList())
+                        .hints(new KeptHints(session).ofTable(table, statement.storage()))
                         .replicas(replicas)
                         .placement(placement)
                         .reference(ReferenceOption.set(statement.storage(), table))
@@ -460,8 +462,8 @@ public final class DdlExecutor {
 
     /// ALTER INDEX … SET or RESET with `hash_buckets`; false if there is no such relation.
     private boolean reshard(
-            QualifiedName name, List<Option> options, int buckets, DdlSession session) {
-        StorageHints.accept(HashSharding.others(options), null, session);
+            QualifiedName name, AlterAction others, int buckets, DdlSession session) {
+        StorageHints.acceptOnIndexOrSequence(name, others, session);
         return new TreeIndexes(indexes, session).reshard(name, buckets);
     }
 
@@ -475,12 +477,20 @@ public final class DdlExecutor {
         if (statement.kind() == ObjectKind.INDEX
                 && first instanceof AlterAction.SetStorage(List<Option> options, _)
                 && HashSharding.isIn(options)) {
-            return reshard(statement.name(), options, HashSharding.bucketsIn(options), session);
+            return reshard(
+                    statement.name(),
+                    new AlterAction.SetStorage(HashSharding.others(options), first.position()),
+                    HashSharding.bucketsIn(options),
+                    session);
         }
         if (statement.kind() == ObjectKind.INDEX
                 && first instanceof AlterAction.ResetStorage(List<Option> options, _)
                 && HashSharding.isIn(options)) {
-            return reshard(statement.name(), options, 0, session);
+            return reshard(
+                    statement.name(),
+                    new AlterAction.ResetStorage(HashSharding.others(options), first.position()),
+                    0,
+                    session);
         }
         Relation found = Relations.find(statement.name(), session);
         if (found == null

@@ -120,6 +120,9 @@ record ObjectChanges(DdlSession session) {
         switch (kind) {
             case SUBSCRIPTION -> SubscriptionChanges.rename(name.last(), newName, session);
             case SCHEMA -> Namespaces.rename(name.last(), newName, session);
+            case EXTENSION ->
+                    Extensions.move(
+                            name.last(), Check.present(namespace, "it cannot be renamed"), session);
             case TYPE, DOMAIN -> TypeAlterations.move(name, namespace, newName, session);
             case TEXT_SEARCH_CONFIGURATION ->
                     new ConfigurationChanges(session).move(name, namespace, newName);

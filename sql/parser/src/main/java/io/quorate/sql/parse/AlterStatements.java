@@ -81,6 +81,13 @@ final class AlterStatements {
     private Statement extension(int position) {
         tokens.next();
         Name name = tokens.name();
+        if (tokens.accept("set", "schema")) {
+            return new ObjectStatement.AlterObject(
+                    ObjectKind.EXTENSION,
+                    new QualifiedName(List.of(name.text()), name.position()),
+                    new AlterAction.SetSchema(tokens.name(), position),
+                    position);
+        }
         return tokens.accept("update")
                 ? new ObjectStatement.UpdateExtension(
                         name, tokens.accept("to") ? grammar.options.scalar() : null, position)

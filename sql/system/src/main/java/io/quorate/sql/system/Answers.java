@@ -288,19 +288,12 @@ record Answers(CatalogNames names, Definitions definitions) {
 
     /// The sequence that a column owns, with its schema.
     private @Nullable String serialSequence(String tableName, String columnName) {
-        TableDescriptor table = names.schema().table(relation(tableName));
-        if (table == null) {
-            throw ObjectNames.undefined(SqlType.REGCLASS, tableName);
-        }
-        ColumnDescriptor column = table.column(columnName);
-        if (column == null) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_COLUMN,
-                    "column \""
-                            + columnName
-                            + "\" of relation \""
-                            + table.name()
-                            + "\" does not exist");
+        long oid = relation(tableName);
+        TableDescriptor table = names.schema().table(oid);
+        ColumnDescriptor column = table == null ? null : table.column(columnName);
+        if (table == null || column == null) {
+            requireColumn(oid, columnName);
+            return null;
         }
         for (SequenceDescriptor sequence : names.schema().sequencesOf(table.oid())) {
             if (sequence.ownerColumn() == column.id()) {
@@ -308,6 +301,20 @@ record Answers(CatalogNames names, Definitions definitions) {
             }
         }
         return null;
+    }
+
+    /// Throws 42703 unless `pg_attribute` lists the column.
+    private void requireColumn(long relation, String column) {
+        ObjectIndex objects = names.objects();
+        if (!objects.columnNames(relation).contains(column)) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_COLUMN,
+                    "column \"%s\" of relation \"%s\" does not exist"
+                            .formatted(
+                                    column,
+                                    Check.present(objects.relation(relation), "it was found")
+                                            .name()));
+        }
     }
 
     private long relation(String name) {

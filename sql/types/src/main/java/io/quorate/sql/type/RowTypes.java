@@ -157,7 +157,8 @@ public final class RowTypes {
                     new Anonymous("slow_statement_history", HistoryColumns.SLOW_STATEMENTS),
                     new Anonymous("table_history", HistoryColumns.TABLES),
                     new Anonymous("contention_history", HistoryColumns.CONTENTION),
-                    new Anonymous("key_range_history", HistoryColumns.KEY_RANGES));
+                    new Anonymous("key_range_history", HistoryColumns.KEY_RANGES),
+                    new Anonymous("activity", ActivityColumns.ALL));
 
     private static final Map<Integer, List<Field>> FIELDS =
             Map.of(

@@ -80,6 +80,9 @@ public final class DescriptorCodec {
     /// Of a table with [TablePlacement#replicaZones], from cluster version 6 on.
     private static final int WITH_REPLICA_ZONES = 25;
 
+    /// Of a table with [TableDescriptor#hints], from cluster version 7 on.
+    private static final int WITH_HINTS = 26;
+
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
 
@@ -227,6 +230,9 @@ public final class DescriptorCodec {
         if (version >= WITH_COMPUTED_DATA) {
             COMPUTED_DATA.write(table.computed(), out);
         }
+        if (version >= WITH_HINTS) {
+            writeList(table.hints(), out, (hint, to) -> to.putString(hint));
+        }
         return out.toSlice();
     }
 
@@ -238,6 +244,9 @@ public final class DescriptorCodec {
 
     /// The oldest version that has all parts of the table.
     private static int versionOf(TableDescriptor table) {
+        if (!table.hints().isEmpty()) {
+            return WITH_HINTS;
+        }
         if (table.placement().replicaZones() != null) {
             return WITH_REPLICA_ZONES;
         }
@@ -334,7 +343,8 @@ public final class DescriptorCodec {
                 version >= WITH_CHECKED_MODIFIERS && in.getBoolean(),
                 version >= WITH_REFERENCE && in.getBoolean(),
                 version >= WITH_NOT_NULLS ? PartCodecs.NOT_NULLS.read(in) : List.of(),
-                version >= WITH_COMPUTED_DATA ? COMPUTED_DATA.read(in) : ComputedData.UNKNOWN);
+                version >= WITH_COMPUTED_DATA ? COMPUTED_DATA.read(in) : ComputedData.UNKNOWN,
+                version >= WITH_HINTS ? readList(in, ByteReader::getString) : List.of());
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -457,12 +467,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_REPLICA_ZONES) {
+        if (version < 1 || version > WITH_HINTS) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_REPLICA_ZONES);
+                            + WITH_HINTS);
         }
         return version;
     }

@@ -42,7 +42,8 @@ final class PartCodecs {
                             .with(7, IndexAttribute.LongTerms.class)
                             .with(8, IndexAttribute.Vector.class)
                             .with(9, IndexAttribute.PrimaryKey.class)
-                            .with(10, IndexAttribute.Recorded.class));
+                            .with(10, IndexAttribute.Recorded.class)
+                            .with(11, IndexAttribute.Hints.class));
 
     record QueryLayout(String sql, List<String> searchPath, List<StoredQuery.Source> sources) {}
 

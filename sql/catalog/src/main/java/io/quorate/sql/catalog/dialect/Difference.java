@@ -42,6 +42,9 @@ public enum Difference {
     /// The NOT NULL of a column is a constraint with a name, and a child cannot drop an inherited one.
     NAMED_NOT_NULL(18),
 
+    /// The action RESTRICT fails with 23001 instead of 23503.
+    RESTRICT_VIOLATION(18),
+
     /// A `numeric` power with a whole exponent has 16 significant digits, instead of 16 decimal places.
     SIGNIFICANT_POWERS(16, Follows.VALUES),
 

@@ -93,6 +93,15 @@ public sealed interface IndexAttribute {
     /// evaluating those. `IndexRecords` describes how.
     record Recorded() implements IndexAttribute {}
 
+    /// The storage parameters of an ordered index that are only shown.
+    ///
+    /// @param options as `name=value`
+    record Hints(List<String> options) implements IndexAttribute {
+        public Hints {
+            options = List.copyOf(options);
+        }
+    }
+
     /// The index is hash-sharded: its keys begin with a bucket that is computed from their columns.
     record HashSharded(int buckets) implements IndexAttribute {}
 

@@ -236,6 +236,25 @@ public record IndexDescriptor(
         return null;
     }
 
+    /// Returns its storage parameters other than `hash_buckets`, as `name=value`.
+    public List<String> options() {
+        IndexAttribute.Using using = attribute(IndexAttribute.Using.class);
+        IndexAttribute.Hints hints = attribute(IndexAttribute.Hints.class);
+        return using != null ? using.options() : hints != null ? hints.options() : List.of();
+    }
+
+    /// Returns an ordered or inverted index with other [#options].
+    public IndexDescriptor withOptions(List<String> options) {
+        IndexAttribute.Inverted inverted = attribute(IndexAttribute.Inverted.class);
+        if (inverted != null) {
+            return with(
+                    new IndexAttribute.Inverted(inverted.method(), inverted.classes(), options));
+        }
+        return options.isEmpty()
+                ? without(IndexAttribute.Hints.class)
+                : with(new IndexAttribute.Hints(options));
+    }
+
     /// How many buckets its keys are spread over; 0 if it is not hash-sharded.
     public int hashBuckets() {
         IndexAttribute.HashSharded sharded = attribute(IndexAttribute.HashSharded.class);

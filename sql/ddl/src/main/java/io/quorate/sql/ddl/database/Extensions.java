@@ -3,16 +3,21 @@ package io.quorate.sql.ddl.database;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.UserTypes;
+import io.quorate.sql.ddl.routine.RoutineChanges;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.type.TypeAlterations;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -23,7 +28,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE EXTENSION, and the lookups for DROP and COMMENT.
+/// CREATE and ALTER EXTENSION, and the lookups for DROP and COMMENT.
 public final class Extensions {
     private Extensions() {}
 
@@ -80,14 +85,8 @@ public final class Extensions {
                                         namespace == null ? session.creationSchema() : namespace,
                                         changes.known()));
         changes.requireKnownEverywhere(available);
-        for (SqlType type : ExtensionTypes.ALL) {
-            if (ExtensionTypes.extensionOf(type).equals(name)) {
-                UserTypes.free(
-                        new QualifiedName(List.of(type.name()), 0),
-                        AvailableExtension.schemaOf(extension, changes.known()),
-                        changes.known());
-            }
-        }
+        requireFreeTypeNames(
+                name, AvailableExtension.schemaOf(extension, changes.known()), changes.known());
         changes.put(
                 switch (available) {
                     case AMCHECK -> ExtensionScript.AMCHECK.run(extension, session, runner);
@@ -99,6 +98,48 @@ public final class Extensions {
         if (owner != RoleDescriptor.SUPERUSER) {
             changes.put(new RightsDescriptor(extension.oid(), owner, null));
         }
+    }
+
+    private static void requireFreeTypeNames(String extension, String namespace, Schema schema) {
+        for (SqlType type : ExtensionTypes.ALL) {
+            if (ExtensionTypes.extensionOf(type).equals(extension)) {
+                UserTypes.free(new QualifiedName(List.of(type.name()), 0), namespace, schema);
+            }
+        }
+    }
+
+    /// Moves an extension and its members to another schema.
+    public static void move(String name, String namespace, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        Extension extension = require(name, changes.known());
+        long target = namespaceOid(namespace, changes.known());
+        if (target == extension.namespace()) {
+            return;
+        }
+        if (!AvailableExtension.of(extension).isRelocatable()) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "extension \"" + name + "\" does not support SET SCHEMA");
+        }
+        if (namespace.equals(Schema.PG_CATALOG) && !extension.members().isEmpty()) {
+            throw DdlErrors.unsupported("extension \"" + name + "\" in schema pg_catalog", 0);
+        }
+        requireFreeTypeNames(name, namespace, changes.known());
+        for (long oid : extension.members()) {
+            CatalogObject member = changes.known().object(oid);
+            if (member instanceof RoutineDescriptor routine) {
+                RoutineChanges.rename(routine.withName(namespace, routine.name()), session);
+            } else if (member instanceof TypeDescriptor type) {
+                TypeAlterations.move(
+                        new QualifiedName(List.of(type.schema(), type.name()), 0),
+                        namespace,
+                        type.name(),
+                        session);
+            }
+        }
+        changes.put(
+                new Extension(
+                        extension.oid(), name, target, extension.members(), extension.altered()));
     }
 
     /// Each extension has one version.

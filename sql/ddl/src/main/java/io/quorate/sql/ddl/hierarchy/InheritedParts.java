@@ -269,6 +269,7 @@ final class InheritedParts {
                         .filter(each -> !(each instanceof IndexAttribute.LongTerms))
                         .filter(each -> !(each instanceof IndexAttribute.Recorded))
                         .filter(each -> !(each instanceof IndexAttribute.PrimaryKey))
+                        .filter(each -> !(each instanceof IndexAttribute.Hints))
                         .map(IndexAttribute::withoutOptions)
                         .toList());
     }

@@ -17,6 +17,7 @@ import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.role.Grants;
 import io.quorate.sql.ddl.role.Ownership;
+import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -129,7 +130,7 @@ public final class RoutineChanges {
 
     /// Gives a new routine its oid: that of the routine that it replaces, if any.
     private RoutineDescriptor store(RoutineDescriptor made, boolean orReplace) {
-        RoutineDescriptor old = sameSignature(made);
+        RoutineDescriptor old = sameSignature(made, changes);
         if (old != null && !orReplace) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_FUNCTION,
@@ -154,7 +155,8 @@ public final class RoutineChanges {
         return routine;
     }
 
-    private @Nullable RoutineDescriptor sameSignature(RoutineDescriptor routine) {
+    private static @Nullable RoutineDescriptor sameSignature(
+            RoutineDescriptor routine, SchemaTransaction changes) {
         return changes.known().findRoutines(routine.schema(), routine.name(), List.of()).stream()
                 .filter(each -> each.inputTypes().equals(routine.inputTypes()))
                 .findFirst()
@@ -165,13 +167,14 @@ public final class RoutineChanges {
         if (routine.kind() == RoutineDescriptor.Kind.AGGREGATE) {
             throw isAggregate(routine.name());
         }
-        changes.put(
+        RoutineDescriptor altered =
                 routine.withAttributes(
                         new RoutineClauses(clauses, session)
                                 .applyTo(
                                         routine.attributes(),
                                         routine.kind(),
-                                        routine.returnsSet())));
+                                        routine.returnsSet()));
+        changes.put(RoutineClauses.withStandardBody(altered, "on"));
     }
 
     /// Changes what a plan may assume of the function. How it runs is built in.
@@ -217,7 +220,7 @@ public final class RoutineChanges {
             case AlterAction.OwnerTo change ->
                     Ownership.change(Securable.of(routine).oid(), change.owner(), session);
             case AlterAction.RenameTo rename ->
-                    rename(routine.withName(routine.schema(), rename.name().text()));
+                    rename(routine.withName(routine.schema(), rename.name().text()), session);
             case AlterAction.SetSchema set -> {
                 String to = set.schema().text();
                 if (Schema.isTemporary(to) || Schema.isTemporary(routine.schema())) {
@@ -230,15 +233,18 @@ public final class RoutineChanges {
                             routine.withName(
                                     creationSchema.apply(
                                             new QualifiedName(List.of(to, routine.name()), 0)),
-                                    routine.name()));
+                                    routine.name()),
+                            session);
                 }
             }
             default -> throw Check.unreachable("the parser gives one of these");
         }
     }
 
-    private void rename(RoutineDescriptor renamed) {
-        if (sameSignature(renamed) != null) {
+    /// Stores a routine under its new name or schema, unless that has its signature already.
+    public static void rename(RoutineDescriptor renamed, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        if (sameSignature(renamed, changes) != null) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_FUNCTION,
                     "function %s(%s) already exists in schema \"%s\""

@@ -80,6 +80,7 @@ public final class ExclusionChanges {
                                         IntStream.range(0, stored.size())
                                                 .mapToObj(stored::indexOf)
                                                 .toList()));
+        index = new KeptHints(session).applied(index, written.storage());
         IndexCollations.requireEnforceable(index, indexed);
         Backfill.checkExclusion(indexed, index, session);
         changes.put(indexed.withIndex(index));

@@ -147,6 +147,7 @@ public final class IndexChanges {
                             .with(new IndexAttribute.LongTerms());
         } else {
             index = index.withHashBuckets(HashSharding.bucketsIn(statement.storage()));
+            index = new KeptHints(session).applied(index, statement.storage());
             indexed.forEach(TableBuilder::requireIndexable);
             index = BtreeOperatorClasses.applied(statement, index, indexed, session);
         }

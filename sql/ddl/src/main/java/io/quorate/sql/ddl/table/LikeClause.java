@@ -204,6 +204,7 @@ public final class LikeClause {
                             index.deferral(),
                             index.nullsNotDistinct(),
                             index.hashBuckets(),
+                            index.options(),
                             clause.position()));
         } else {
             builder.copiedIndex(index, columns, included);

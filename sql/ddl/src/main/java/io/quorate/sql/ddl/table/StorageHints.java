@@ -162,20 +162,15 @@ public final class StorageHints {
         if (table == null) {
             return false;
         }
-        IndexDescriptor vector =
-                table.secondary().stream()
-                        .filter(each ->
-                                each.name().equals(name.last())
-                                        && each.offers(Capability.NEAREST_SEARCH))
+        IndexDescriptor index =
+                table.indexes().stream()
+                        .filter(each -> each.name().equals(name.last()))
                         .findFirst()
                         .orElse(null);
         switch (action) {
-            case AlterAction.SetStorage set when vector != null ->
-                    VectorIndexes.alterOptions(table, vector, set.options(), false, session);
-            case AlterAction.ResetStorage reset when vector != null ->
-                    VectorIndexes.alterOptions(table, vector, reset.options(), true, session);
-            case AlterAction.SetStorage set -> accept(set.options(), null, session);
-            case AlterAction.ResetStorage reset -> accept(reset.options(), null, session);
+            case AlterAction.SetStorage set -> alter(table, index, set.options(), false, session);
+            case AlterAction.ResetStorage reset ->
+                    alter(table, index, reset.options(), true, session);
             case AlterAction.SetTablespace set -> accept(List.of(), set.tablespace(), session);
             case AlterAction.ColumnHint hint ->
                     session.notice("01000", "\"" + hint.hint() + "\" has no effect");
@@ -184,6 +179,22 @@ public final class StorageHints {
             }
         }
         return true;
+    }
+
+    private static void alter(
+            TableDescriptor table,
+            @Nullable IndexDescriptor index,
+            List<Option> options,
+            boolean resets,
+            DdlSession session) {
+        if (index != null && index.offers(Capability.NEAREST_SEARCH)) {
+            VectorIndexes.alterOptions(table, index, options, resets, session);
+            return;
+        }
+        accept(options, null, session);
+        if (index != null) {
+            new KeptHints(session).alter(table, index, options, resets);
+        }
     }
 
     private static void requireIndex(Name index, TableDescriptor table) {

@@ -98,6 +98,7 @@ public final class TableBuilder {
             Deferral deferral,
             boolean nullsNotDistinct,
             int hashBuckets,
+            List<String> hints,
             int position) {
         boolean isRepeatedBy(Key other) {
             return !(primary && other.primary)
@@ -120,6 +121,7 @@ public final class TableBuilder {
                     deferral,
                     nullsNotDistinct,
                     hashBuckets,
+                    kept.hints,
                     kept.position);
         }
     }
@@ -695,6 +697,7 @@ public final class TableBuilder {
                 .withDeferral(key.deferral())
                 .withNullsNotDistinct(key.nullsNotDistinct())
                 .withHashBuckets(key.hashBuckets())
+                .withOptions(key.hints())
                 .including(includedIds(key.included(), of, key.position()));
     }
 
@@ -854,6 +857,7 @@ public final class TableBuilder {
                         deferral(key.deferral()),
                         key.nullsNotDistinct(),
                         HashSharding.bucketsIn(key.storage()),
+                        new KeptHints(session).ofBtree(key.storage()),
                         key.position()));
     }
 

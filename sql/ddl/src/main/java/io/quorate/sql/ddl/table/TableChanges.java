@@ -125,22 +125,26 @@ public final class TableChanges {
             case AlterAction.SplitAtRandom split -> regions.splitAtRandom(table, split, session);
             case AlterAction.Scatter _ -> scatter(List.of(table), session);
             case AlterAction.TransferLeader transfer -> transfer(List.of(table), transfer, session);
-            case AlterAction.SetStorage(List<Option> options, _) ->
-                    setStorage(
-                            options,
-                            TableReplicas.set(options, table.replicas(), meta),
-                            PlacementOptions.set(options, table.placement()),
-                            ReferenceOption.set(options, table),
-                            table,
-                            session);
-            case AlterAction.ResetStorage(List<Option> options, _) ->
-                    setStorage(
-                            options,
-                            TableReplicas.reset(options, table.replicas()),
-                            PlacementOptions.reset(options, table.placement()),
-                            ReferenceOption.reset(options, table),
-                            table,
-                            session);
+            case AlterAction.SetStorage(List<Option> options, _) -> {
+                setStorage(
+                        options,
+                        TableReplicas.set(options, table.replicas(), meta),
+                        PlacementOptions.set(options, table.placement()),
+                        ReferenceOption.set(options, table),
+                        table,
+                        session);
+                new KeptHints(session).alter(current(session.changes(), table), options, false);
+            }
+            case AlterAction.ResetStorage(List<Option> options, _) -> {
+                setStorage(
+                        options,
+                        TableReplicas.reset(options, table.replicas()),
+                        PlacementOptions.reset(options, table.placement()),
+                        ReferenceOption.reset(options, table),
+                        table,
+                        session);
+                new KeptHints(session).alter(current(session.changes(), table), options, true);
+            }
             case AlterAction.SetTablespace set ->
                     StorageHints.accept(List.of(), set.tablespace(), session);
             case AlterAction.SetTriggers set ->

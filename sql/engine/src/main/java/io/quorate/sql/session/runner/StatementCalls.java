@@ -33,6 +33,7 @@ import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.WriterId;
+import io.quorate.sql.system.ActivityFunction;
 import io.quorate.sql.system.UsageFunctions;
 import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
@@ -443,6 +444,10 @@ record StatementCalls(
                     .catalog()
                     .history(functions.systemViews().apply(schema))
                     .call(function, arguments);
+        }
+        if (function.equals(ActivityFunction.NAME)) {
+            return new ActivityFunction(functions.systemViews().apply(schema))
+                    .call((Long) arguments[0]);
         }
         if (UsageFunctions.answers(function) && arguments[0] instanceof Long oid) {
             return new UsageFunctions(functions.systemViews().apply(schema)).call(function, oid);

@@ -5,10 +5,13 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
+import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
@@ -302,7 +305,7 @@ final class ConstraintChecker {
                     yield null;
                 }
                 requireStillReferring(change.dependent(), rows.iterator().next());
-                throw stillReferenced(change);
+                throw stillReferenced(change, action == Action.RESTRICT && hasRestrictViolation());
             }
             // Statement triggers fire even without a row.
             case CASCADE, SET_NULL, SET_DEFAULT ->
@@ -676,22 +679,35 @@ final class ConstraintChecker {
                                 + "\".");
     }
 
-    private QuorateException stillReferenced(Gone change) {
+    private boolean hasRestrictViolation() {
+        SystemContext system = frame.context().system();
+        return system != null
+                && system.schema().has(Difference.RESTRICT_VIOLATION)
+                && frame.context().clusterVersion() >= ClusterFeature.RESTRICT_VIOLATION.since();
+    }
+
+    private QuorateException stillReferenced(Gone change, boolean namesRestrict) {
         TableDescriptor table = change.table().rows().table();
         TableDescriptor referring = change.dependent().table().rows().table();
         String name = change.dependent().key().name();
         return new QuorateException(
-                        ErrorCode.FOREIGN_KEY_VIOLATION,
+                        namesRestrict
+                                ? ErrorCode.RESTRICT_VIOLATION
+                                : ErrorCode.FOREIGN_KEY_VIOLATION,
                         "update or delete on table \""
                                 + table.name()
-                                + "\" violates foreign key constraint \""
+                                + (namesRestrict
+                                        ? "\" violates RESTRICT setting of "
+                                        : "\" violates ")
+                                + "foreign key constraint \""
                                 + name
                                 + "\" on table \""
                                 + referring.name()
                                 + "\"")
                 .withDetail(
                         keyText(table, change.dependent().referenced(), change.oldRow())
-                                + " is still referenced from table \""
+                                + (namesRestrict ? " is" : " is still")
+                                + " referenced from table \""
                                 + referring.name()
                                 + "\".")
                 .withObject(ErrorObject.ofConstraint(referring.schema(), referring.name(), name));

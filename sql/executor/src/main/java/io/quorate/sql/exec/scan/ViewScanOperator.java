@@ -1,16 +1,13 @@
 package io.quorate.sql.exec.scan;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.catalog.SystemView;
-import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,23 +50,13 @@ public final class ViewScanOperator implements Operator {
         if (source == null || stored != null) {
             return false;
         }
-        ExecutionContext context = frame.context();
         SystemView.Search search = computed.search();
         Set<Object> oids = search != null && search.key().column() == 0 ? search.values() : null;
         Long oid = oids != null && oids.size() == 1 ? (Long) oids.iterator().next() : null;
-        Supplier<Stream<@Nullable Object[]>> read =
-                () ->
-                        oids != null && oids.isEmpty()
-                                ? Stream.empty()
-                                : source.read(
-                                        context.transaction(),
-                                        Check.present(context.system(), "a session reads the view")
-                                                .schema(),
-                                        oid);
         stored =
-                frame.run().hasSeveralChanges()
-                        ? context.statement().beforeStatement(read)
-                        : read.get();
+                oids != null && oids.isEmpty()
+                        ? Stream.empty()
+                        : StoredViewRows.of(source, frame).read(oid);
         rows = stored.iterator();
         return rows.hasNext();
     }

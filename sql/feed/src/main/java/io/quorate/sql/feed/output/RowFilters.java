@@ -69,7 +69,8 @@ public record RowFilters(
                         false,
                         false,
                         List.of(),
-                        ComputedData.UNKNOWN);
+                        ComputedData.UNKNOWN,
+                        List.of());
         BindContext names = new BindContext(schema.get(), List.of(), SessionFormat.DEFAULT);
         ComputedColumns computed =
                 new ComputedColumns(planner.computed(table, binder.generatedOf(table, names)));

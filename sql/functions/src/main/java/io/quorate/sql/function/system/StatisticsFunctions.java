@@ -11,6 +11,7 @@ public final class StatisticsFunctions {
             List.of(
                     "pg_control_system",
                     "pg_ls_tmpdir",
+                    "pg_stat_get_activity",
                     "pg_stat_get_analyze_count",
                     "pg_stat_get_autoanalyze_count",
                     "pg_stat_get_db_deadlocks",

@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// What stands above tables: schemas, databases, extensions, tablespaces, languages, settings.
 public final class ClusterFamily {
@@ -164,7 +165,7 @@ public final class ClusterFamily {
                     .set("extname", extension.name())
                     .set("extowner", extension.ownerIn(schema))
                     .set("extnamespace", extension.namespace())
-                    .set("extrelocatable", isRelocatable(available))
+                    .set("extrelocatable", available.isRelocatable())
                     .set("extversion", available.version())
                     .set("extconfig", dumped.isEmpty() ? null : SqlArray.of(SqlType.OID, dumped))
                     .set(
@@ -206,14 +207,10 @@ public final class ClusterFamily {
                     .set("installed", schema.database().extension(each.sqlName()) != null)
                     .set("superuser", true)
                     .set("trusted", !each.needsSuperuser())
-                    .set("relocatable", isRelocatable(each))
-                    .set("schema", isRelocatable(each) ? null : PG_CATALOG)
+                    .set("relocatable", each.isRelocatable())
+                    .set("schema", each.isRelocatable() ? null : PG_CATALOG)
                     .set("comment", each.comment());
         }
-    }
-
-    private static boolean isRelocatable(AvailableExtension extension) {
-        return extension != AvailableExtension.PLPGSQL && extension != AvailableExtension.PG_CRON;
     }
 
     private static void tablespaces(RowSet rows) {
@@ -226,10 +223,8 @@ public final class ClusterFamily {
     }
 
     private static void languages(RowSet rows) {
-        language(rows, Oids.INTERNAL_LANGUAGE, "internal", false);
-        language(rows, Oids.C_LANGUAGE, "c", false);
-        language(rows, Oids.SQL_LANGUAGE, "sql", true);
-        language(rows, Oids.PLPGSQL_LANGUAGE, "plpgsql", true);
+        new TreeMap<>(Oids.LANGUAGES)
+                .forEach((oid, name) -> language(rows, oid, name, oid >= Oids.SQL_LANGUAGE));
     }
 
     private static void language(RowSet rows, long oid, String name, boolean trusted) {

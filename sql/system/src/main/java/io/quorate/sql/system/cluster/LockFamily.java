@@ -21,6 +21,8 @@ import java.util.Set;
 /// `pg_locks`, for the whole cluster. As in PostgreSQL, a wait for a row lock shows as a wait for its holder's
 /// transaction.
 public final class LockFamily {
+    private static final long PG_LOCKS = 12_073;
+
     private LockFamily() {}
 
     public static void register(Contents contents) {
@@ -79,6 +81,12 @@ public final class LockFamily {
             }
             describe(lock.tag(), row);
         }
+        // No change can conflict with the query's lock on this view, so it is only shown.
+        describe(
+                new LockTag.Relation(PG_LOCKS),
+                row(rows, context.processId(), TableLockMode.ACCESS_SHARE, true)
+                        .set("database", context.schema().databaseOid())
+                        .set("fastpath", true));
         for (LockListing.Running running : listing.transactions()) {
             // A leaf and its root are listed alike.
             if (!running.start().equals(Timestamp.ZERO)

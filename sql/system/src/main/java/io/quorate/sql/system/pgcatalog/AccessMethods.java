@@ -13,6 +13,7 @@ import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -101,11 +102,11 @@ final class AccessMethods {
 
     /// As `name=value`.
     static List<String> optionsOf(IndexDescriptor index) {
+        List<String> options = new ArrayList<>(index.options());
         if (index.hashBuckets() > 0) {
-            return List.of("hash_buckets=" + index.hashBuckets());
+            options.add("hash_buckets=" + index.hashBuckets());
         }
-        IndexAttribute.Using using = index.attribute(IndexAttribute.Using.class);
-        return using == null ? List.of() : using.options();
+        return options;
     }
 
     /// The WITH clause of CREATE INDEX, if it needs one.
@@ -146,7 +147,7 @@ final class AccessMethods {
         return name.isEmpty() ? "" : " " + name;
     }
 
-    /// A value is quoted unless it is a plain identifier. The values were checked, and have no quotes.
+    /// A value is quoted unless it is a plain identifier.
     private static String listed(List<String> options) {
         return options.stream()
                 .map(option -> {
@@ -154,7 +155,7 @@ final class AccessMethods {
                     String value = option.substring(start);
                     return Identifiers.quote(value).equals(value)
                             ? option
-                            : option.substring(0, start) + "'" + value + "'";
+                            : option.substring(0, start) + Identifiers.literal(value);
                 })
                 .collect(Collectors.joining(", ", " (", ")"));
     }

@@ -176,7 +176,7 @@ public final class ClassFamily {
     }
 
     private static @Nullable SqlArray options(TableDescriptor table) {
-        List<String> options = new ArrayList<>();
+        List<String> options = new ArrayList<>(table.hints());
         if (table.replicas() != 0) {
             options.add("replicas=" + table.replicas());
         }

@@ -261,6 +261,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                                         + exclusion.operator(i))
                         .collect(Collectors.joining(", ", " (", ")"))
                 + included(found)
+                + AccessMethods.withClause(index)
                 + (predicate == null
                         ? ""
                         : " WHERE (" + expression(predicate, found.table(), pretty) + ")")

@@ -1,6 +1,7 @@
 package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Dependency;
@@ -59,6 +60,15 @@ public final class DependFamily {
     private static void dependencies(Schema schema, Definitions definitions, RowSet rows) {
         DependencyGraph graph = new DependencyGraph(schema);
         List<Dependency> edges = new ArrayList<>();
+        DatabaseDescriptor.Extension plpgsql = schema.database().extension("plpgsql");
+        if (plpgsql != null) {
+            edges.add(
+                    new Dependency(
+                            plpgsql,
+                            new CommentTarget(Oids.PG_LANGUAGE, Oids.PLPGSQL_LANGUAGE, 0),
+                            plpgsql.address(),
+                            Reference.Type.MEMBER));
+        }
         rows.subjects().listedTables().forEach(listed -> edges.addAll(graph.of(asTable(listed))));
         rows.subjects().select(schema::all, schema::object).stream()
                 .filter(object -> !(object instanceof TableDescriptor))

@@ -170,6 +170,8 @@ public final class ObjectIdentities {
 
             case (int) CommentTarget.DATABASE ->
                     of(CatalogKind.DATABASE, schema.catalog().database(oid));
+            case (int) Oids.PG_LANGUAGE ->
+                    Identity.unqualified("language", Oids.LANGUAGES.get(oid));
             case (int) CommentTarget.ROLE -> Identity.unqualified("role", names.roleName(oid));
             default -> other(catalog, oid);
         };

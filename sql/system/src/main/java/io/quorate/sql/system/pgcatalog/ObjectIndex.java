@@ -11,6 +11,8 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
+import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -110,6 +112,27 @@ public final class ObjectIndex {
                         && made.relationOid() == oid
                 ? new Named(oid, made.schema(), made.name())
                 : unstored().byOid().get(oid);
+    }
+
+    /// Returns the names of the columns of anything that `pg_class` lists.
+    public List<String> columnNames(long oid) {
+        OfTable<IndexDescriptor> index = index(oid);
+        if (index != null) {
+            return IndexDescriptor.columnNames(namesOf(index.table().columnsOf(index.part())));
+        }
+        if (schema.typeWithPart(oid) instanceof TypeDescriptor.CompositeType made) {
+            return made.fields().stream().map(SqlType.Field::name).toList();
+        }
+        Relation relation = schema.relation(oid);
+        relation = relation != null ? relation : schema.systemView(oid);
+        if (relation instanceof TableDescriptor table) {
+            return namesOf(table.visibleColumns());
+        }
+        return namesOf(relation != null ? relation.columns() : SequenceDescriptor.COLUMNS);
+    }
+
+    private static List<String> namesOf(List<? extends RelationColumn> columns) {
+        return columns.stream().map(RelationColumn::name).toList();
     }
 
     /// In `schemaName` if it is given, otherwise in pg_catalog and then along the search path.

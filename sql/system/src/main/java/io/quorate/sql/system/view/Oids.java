@@ -20,6 +20,7 @@ public final class Oids {
 
     public static final long PG_ATTRDEF = Reference.DEFAULT;
     public static final long PG_REWRITE = Reference.RULE;
+    public static final long PG_LANGUAGE = 2612;
 
     public static final long HEAP = 2;
     public static final long BTREE = 403;
@@ -27,7 +28,21 @@ public final class Oids {
     public static final long INTERNAL_LANGUAGE = 12;
     public static final long C_LANGUAGE = 13;
     public static final long SQL_LANGUAGE = 14;
-    public static final long PLPGSQL_LANGUAGE = 13_564;
+
+    /// The highest built-in oid, as in PostgreSQL, where tools find that through `pg_depend`.
+    public static final long PLPGSQL_LANGUAGE = FIRST_ASSIGNED - 1;
+
+    public static final Map<Long, String> LANGUAGES =
+            Map.of(
+                    INTERNAL_LANGUAGE,
+                    "internal",
+                    C_LANGUAGE,
+                    "c",
+                    SQL_LANGUAGE,
+                    "sql",
+                    PLPGSQL_LANGUAGE,
+                    "plpgsql");
+
     public static final long DEFAULT_TABLESPACE = 1663;
     public static final long GLOBAL_TABLESPACE = 1664;
 
