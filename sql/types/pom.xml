@@ -13,7 +13,6 @@
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-tso</artifactId></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>

@@ -1,15 +1,16 @@
 package io.quorate.tso.api;
 
 import io.quorate.common.codec.Fixed;
+import io.quorate.common.internal.TimestampLayout;
 
 /// A moment in the one order of the cluster: 46 bits of milliseconds since 1970, then 18 logical
 /// bits. The oracle hands out even values only; a commit timestamp that a region computes by itself is
 /// odd, so the two never meet.
 public record Timestamp(@Fixed long value) implements Comparable<Timestamp> {
-    public static final int LOGICAL_BITS = 18;
+    public static final int LOGICAL_BITS = TimestampLayout.LOGICAL_BITS;
 
     /// How far [#ordinal] advances in a millisecond.
-    public static final int ORDINALS_PER_MILLI = 128;
+    public static final int ORDINALS_PER_MILLI = TimestampLayout.ORDINALS_PER_MILLI;
 
     public static final Timestamp ZERO = new Timestamp(0);
     public static final Timestamp MAX = new Timestamp(Long.MAX_VALUE - 1);
@@ -26,7 +27,7 @@ public record Timestamp(@Fixed long value) implements Comparable<Timestamp> {
     /// A denser number for a timestamp from the oracle, for identifiers with few bits. It grows strictly while the oracle
     /// hands out at most [#ORDINALS_PER_MILLI] timestamps a millisecond on average.
     public long ordinal() {
-        return millis() * ORDINALS_PER_MILLI + (value & ((1L << LOGICAL_BITS) - 1)) / 2;
+        return TimestampLayout.ordinal(value);
     }
 
     public boolean isAfter(Timestamp other) {

@@ -1,6 +1,6 @@
 package io.quorate.sql.type;
 
-import io.quorate.tso.api.Timestamp;
+import io.quorate.common.internal.TimestampLayout;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -156,7 +156,7 @@ public final class Types {
     public static long xid(long xid8) {
         boolean isTimestamp = xid8 >= 1L << 58 && xid8 < 1L << 60;
         return isTimestamp
-                ? normalXid(new Timestamp(xid8).ordinal())
+                ? normalXid(TimestampLayout.ordinal(xid8))
                 : Integer.toUnsignedLong((int) xid8);
     }
 

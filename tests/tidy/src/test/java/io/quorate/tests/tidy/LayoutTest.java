@@ -26,6 +26,18 @@ class LayoutTest {
     private static final Pattern OWN_IMPORT =
             Pattern.compile("\nimport (?:static )?(io\\.quorate(?:\\.[a-z]\\w*)+)");
 
+    private static final Pattern SQL_MODULE = Pattern.compile("<module>(sql/\\w+)</module>");
+
+    /// The modules of `sql` that know nothing of the cluster, each with all that it may use.
+    private static final Map<String, Set<String>> SQL_WITHOUT_CLUSTER =
+            Map.of(
+                    "sql/parser",
+                    Set.of("common"),
+                    "sql/types",
+                    Set.of("common"),
+                    "sql/functions",
+                    Set.of("common", "sql/types"));
+
     /// Third-party packages and the only packages of ours that may use them.
     private static final Map<String, List<String>> THIRD_PARTY =
             Map.of(
@@ -123,6 +135,38 @@ class LayoutTest {
             }
         });
         assertThat(wrong).isEmpty();
+    }
+
+    @Test
+    void sqlModulesUseOnlyEarlierOnes() {
+        List<String> order =
+                SQL_MODULE
+                        .matcher(Code.read(Code.root().resolve("pom.xml")))
+                        .results()
+                        .map(match -> match.group(1))
+                        .toList();
+        Set<String> uses = new TreeSet<>();
+        Set<String> wrong = new TreeSet<>();
+        forEachOwnDependency((from, to) -> {
+            String user = mavenModuleOf(from);
+            String used = mavenModuleOf(to);
+            if (order.contains(user) && !user.equals(used)) {
+                uses.add(user + " -> " + used);
+                Set<String> only = SQL_WITHOUT_CLUSTER.get(user);
+                if (only != null
+                        ? !only.contains(used)
+                        : order.indexOf(used) > order.indexOf(user)) {
+                    wrong.add(from.getName() + " -> " + to.getName());
+                }
+            }
+        });
+        assertThat(uses).contains("sql/functions -> sql/types", "sql/engine -> txn");
+        assertThat(wrong).isEmpty();
+    }
+
+    private static String mavenModuleOf(JavaClass type) {
+        Path file = Path.of(type.getSource().orElseThrow().getUri());
+        return Code.root().relativize(file).toString().replaceFirst("/target/.*", "");
     }
 
     @Test
