@@ -86,7 +86,7 @@ customElements.define('time-chart', class extends HTMLElement {
       axes: [
         {...axis, size: 24, space: 60, incrs: TICK_SECONDS, grid: {show: false},
           values: (_plot, times, _axis, _space, step) => times.map(time => isElapsed ? elapsed(time) : tick(time, step))},
-        {...axis, size: 62, grid: {stroke: color('muted', 0.18), width: 1}, values: (_, values) => values.map(format),
+        {...axis, size: 62, grid: {stroke: color('muted', 0.18), width: 1}, values: (_, values) => axisLabels(values, format),
           ...logarithmic && {splits: (_plot, _axis, low, high) => decades(low, high), filter: (_, values) => values}},
       ],
       series: [
@@ -127,6 +127,13 @@ function valueRange({points, series, topMin, logarithmic}) {
   if (!logarithmic) return [0, 1.05 * top];
   const high = Math.ceil(Math.log10(top));
   return [10 ** Math.min(high - 2, Math.floor(Math.log10(Math.min(...values)))), 10 ** high];
+}
+
+// A format that rounds to whole numbers would repeat its labels, so the ticks between those get none.
+function axisLabels(values, format) {
+  const labels = values.map(format);
+  const repeats = labels.some((label, i) => label !== '' && label === labels[i - 1]);
+  return repeats ? labels.map((label, i) => Number.isInteger(values[i]) ? label : '') : labels;
 }
 
 const decades = (low, high) => Array.from({length: Math.round(Math.log10(high / low)) + 1}, (_, i) => low * 10 ** i);
