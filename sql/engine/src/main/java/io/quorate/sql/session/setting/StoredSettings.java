@@ -23,6 +23,11 @@ public final class StoredSettings {
             Pattern.compile(
                     "(?i)TimeZone|DateStyle|IntervalStyle|bytea_output|default_text_search_config|search_path|.*\\..*");
 
+    private static final String STATEMENT_OF_SYSTEM =
+            ClusterDefaults.SYSTEM.keyOf(LogSettings.STATEMENT);
+    private static final String STATEMENT_OF_ALL_ROLES =
+            ClusterDefaults.ALL_ROLES.keyOf(LogSettings.STATEMENT);
+
     private final Supplier<Catalog> catalog;
     private final RoleDescriptor login;
     private final long database;
@@ -33,11 +38,6 @@ public final class StoredSettings {
 
     /// The last catalog version with which `followed` was compared.
     private long followedVersion = -1;
-
-    /// The value of `log_statement`, which every statement reads, and the catalog version that has it.
-    private @Nullable Value loggedStatements;
-
-    private long loggedStatementsVersion = -1;
 
     /// A stored value, and the level that has it.
     public record Value(String text, SettingSource source) {}
@@ -90,11 +90,7 @@ public final class StoredSettings {
     public @Nullable Value ofCluster(String name) {
         Catalog now = catalog.get();
         if (name.equals(LogSettings.STATEMENT)) {
-            if (now.version() != loggedStatementsVersion) {
-                loggedStatementsVersion = now.version();
-                loggedStatements = loggedStatementsIn(now);
-            }
-            return loggedStatements;
+            return loggedStatementsIn(now);
         }
         String text = ClusterSettings.valueOf(name, now, database);
         if (text == null) {
@@ -107,15 +103,24 @@ public final class StoredSettings {
     /// A session whose role was dropped keeps the values that the role had at the login.
     private @Nullable Value loggedStatementsIn(Catalog now) {
         RoleDescriptor role = RoleDirectory.find(now.schema(Catalog.SHARED), login.oid());
-        String ofSystem = now.settings().get(LogSettings.STATEMENT);
-        Value found = ofSystem == null ? null : new Value(ofSystem, SettingSource.SYSTEM);
-        for (var level : levels(now, Objects.requireNonNullElse(role, login)).entrySet()) {
-            String text = level.getValue().get(LogSettings.STATEMENT);
-            if (text != null) {
-                found = new Value(text, level.getKey());
-            }
-        }
-        return found;
+        RoleDescriptor current = Objects.requireNonNullElse(role, login);
+        Value found = over(null, now.settings(), LogSettings.STATEMENT, SettingSource.SYSTEM);
+        found = over(found, now.settings(), STATEMENT_OF_SYSTEM, SettingSource.SYSTEM);
+        found = over(found, now.settings(), STATEMENT_OF_ALL_ROLES, SettingSource.ALL_ROLES);
+        found = over(found, ofDatabase(now), LogSettings.STATEMENT, SettingSource.DATABASE);
+        found = over(found, current.settingsIn(0), LogSettings.STATEMENT, SettingSource.ROLE);
+        return over(
+                found,
+                current.settingsIn(database),
+                LogSettings.STATEMENT,
+                SettingSource.ROLE_IN_DATABASE);
+    }
+
+    /// Returns the value that a level has under a key, or else the value of the levels below.
+    private static @Nullable Value over(
+            @Nullable Value below, Map<String, String> level, String key, SettingSource source) {
+        String text = level.get(key);
+        return text == null ? below : new Value(text, source);
     }
 
     private Map<SettingSource, Map<String, String>> levels(Catalog now, RoleDescriptor role) {
