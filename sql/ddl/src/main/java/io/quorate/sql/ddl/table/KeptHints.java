@@ -55,7 +55,8 @@ public record KeptHints(DdlSession session) {
             IndexDescriptor current =
                     Check.present(table.index(index.oid()), "its table is unchanged");
             IndexDescriptor changed = current.withOptions(hints);
-TableDescriptor next = changed.primary() ? table.withPrimary(changed) : table.withIndex(changed);
+            TableDescriptor next =
+                    changed.primary() ? table.withPrimary(changed) : table.withIndex(changed);
             session.changes().put(next.compatibleWith(table));
         }
     }
