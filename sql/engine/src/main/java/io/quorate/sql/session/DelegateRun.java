@@ -9,7 +9,6 @@ import io.quorate.common.error.Restart;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.sequence.SequenceCache.Values;
-import io.quorate.sql.session.body.BodyRules;
 import io.quorate.sql.session.forward.ForwardReply;
 import io.quorate.sql.session.forward.ForwardReply.ClientError;
 import io.quorate.sql.session.forward.ForwardReply.Refusal;
@@ -109,8 +108,7 @@ final class DelegateRun {
         sequences.inherit(request.sequences(), schema);
         long halfLimitNanos = TimeUnit.MILLISECONDS.toNanos(request.limitMillis()) / 2;
         for (Call call : request.calls()) {
-            if (!results.isEmpty()
-                    && (lease.elapsedNanos() > halfLimitNanos || work.isHalfFull())) {
+            if (!results.isEmpty() && (lease.elapsedNanos() > halfLimitNanos || work.isFull())) {
                 break;
             }
             sequences.startJournal();
@@ -156,20 +154,8 @@ final class DelegateRun {
 
     /// Puts the error of a routine run into the reply. False if the gateway has to find out by a run of its own.
     private boolean reportToClient(QuorateException error) {
-        if (!request.isRoutineRun()
-                || (work.leaf() == null && work.whole() == null)
-                || work.lacksSchemaOfRoot()) {
-            return false;
-        }
-        QuorateException visible = parts.runner().visible(error);
-        // A statement that is its whole transaction can run again after a conflict.
-        if (!BodyRules.mayHandle(visible, parts.session().transactions())
-                || BodyRules.mayComeFromDelegate(visible)
-                || (work.whole() != null && visible.code() == ErrorCode.SERIALIZATION_FAILURE)) {
-            return false;
-        }
-        clientError = ClientError.of(visible);
-        return true;
+        clientError = work.forClient(error);
+        return clientError != null;
     }
 
     /// Whether the next run would be refused too. A schema change passes.
@@ -177,9 +163,7 @@ final class DelegateRun {
         if (Restart.of(error) == Restart.NEEDS_GATEWAY) {
             return error.code() != ErrorCode.SERIALIZATION_FAILURE;
         }
-        return request.isRoutineRun()
-                ? BodyRules.mayComeFromDelegate(error)
-                : error.code() == ErrorCode.QUERY_CANCELED;
+        return work.isLikelyAgain(error);
     }
 
     /// Commits the writes and the reply together: the receipt holds the reply, and is the primary key.
@@ -194,7 +178,7 @@ final class DelegateRun {
             parts.attend(() ->
                     lease.attend(() -> {
                         lease.limitCommit();
-                        return parts.runner().commit();
+                        return parts.runner().commits().commit();
                     }));
             usage.addAll(tally.take());
             // The commit may have corrected the route.

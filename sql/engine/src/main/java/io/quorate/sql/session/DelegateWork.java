@@ -3,6 +3,7 @@ package io.quorate.sql.session;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session.Notification;
@@ -17,11 +18,11 @@ import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.plpgsql.PlFunction;
 import io.quorate.sql.session.body.SessionBodies.Allowed;
+import io.quorate.sql.session.forward.ForwardReply.ClientError;
 import io.quorate.sql.session.forward.ForwardReply.Result;
 import io.quorate.sql.session.forward.ForwardRequest;
 import io.quorate.sql.session.forward.ForwardRequest.Call;
 import io.quorate.sql.session.forward.ForwardRequest.InLeaf;
-import io.quorate.sql.session.forward.ForwardWire;
 import io.quorate.sql.session.forward.KeyLeaders;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.forward.RowBytes;
@@ -40,7 +41,6 @@ import io.quorate.sql.session.transaction.WriterId;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.InternalTransaction;
@@ -51,31 +51,26 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the statements of one request in the transaction that the request asks for. It throws
 /// [Restart#NEEDS_GATEWAY] for whatever a reply could not carry.
-final class DelegateWork {
+///
+/// A request follows one of two protocols, [BriefWork] or [RoutineWork]. The protocol chooses the
+/// transaction, the limits, and what the reply may carry.
+abstract sealed class DelegateWork permits BriefWork, RoutineWork {
     /// Of the rows that go into a receipt, and again of its notices.
     static final int RECEIPT_BYTES_MAX = 32 << 10;
 
-    /// Of the rows of all statements of a brief leaf, and again of their writes.
-    private static final int BRIEF_BYTES_MAX = 1 << 20;
-
-    /// Of the rows of a routine run in a leaf.
-    private static final int ROUTINE_ROW_BYTES_MAX = 4 << 20;
-
     private final Env env;
-    private final LeafTransactions leaves;
+    final LeafTransactions leaves;
     private final KeyLeaders leaders;
     private final Delegate delegate;
-    private final SessionParts parts;
-    private final SessionScope session;
-    private final SessionTransaction transactions;
-    private final ForwardRequest request;
+    final SessionParts parts;
+    final SessionScope session;
+    final SessionTransaction transactions;
+    final ForwardRequest request;
     private final RunLease lease;
-    private final boolean isRoutineRun;
 
     // The transaction, once a statement has begun it. At most one is set.
     private @Nullable Leaf leaf;
@@ -83,7 +78,6 @@ final class DelegateWork {
 
     private boolean isFirstCall = true;
     private int rowBytesLeft;
-    private long nestedStatements;
 
     /// The table locks of the running statement's own plan.
     private List<Lock> plannedLocks = List.of();
@@ -93,18 +87,19 @@ final class DelegateWork {
 
     // For the reply, which describes them.
     private final Set<Lock> tableLocks = new LinkedHashSet<>();
-    private NestedTables nestedTables = NestedTables.NONE;
     private List<Notification> notifications = List.of();
     private boolean isMisplaced;
     private boolean isQueued;
 
+    /// @param leafRowBytesMax the limit on the rows of all statements, if they run in a leaf
     DelegateWork(
             Env env,
             LeafTransactions leaves,
             KeyLeaders leaders,
             Delegate delegate,
             ForwardRequest request,
-            RunLease lease) {
+            RunLease lease,
+            int leafRowBytesMax) {
         this.env = env;
         this.leaves = leaves;
         this.leaders = leaders;
@@ -114,10 +109,47 @@ final class DelegateWork {
         parts = delegate.parts();
         session = parts.session();
         transactions = session.transactions();
-        isRoutineRun = request.isRoutineRun();
-        int leafBytesMax = isRoutineRun ? ROUTINE_ROW_BYTES_MAX : BRIEF_BYTES_MAX;
-        rowBytesLeft = request.scope() instanceof InLeaf ? leafBytesMax : RECEIPT_BYTES_MAX;
+        rowBytesLeft = request.scope() instanceof InLeaf ? leafRowBytesMax : RECEIPT_BYTES_MAX;
     }
+
+    // The protocol.
+
+    abstract Leaf beginLeaf(InLeaf scope, TransactionOptions options);
+
+    abstract Whole beginWhole(ForwardRequest.Whole scope, TransactionOptions options);
+
+    /// Returns the limit on the writes and locks of a leaf.
+    abstract int leafBytesMax();
+
+    /// Returns what the routines that a statement calls may do.
+    abstract Allowed allowedFor(Call call);
+
+    /// Returns what is called for each statement of a routine, if anything.
+    abstract @Nullable Runnable nestedStatementCheck();
+
+    /// Takes the tables that a statement's routines have used. Throws if the root cannot adopt them.
+    abstract void noteNested(NestedTables used, Call call);
+
+    /// Returns the tables of routines that the reply has to describe.
+    abstract NestedTables nestedTables();
+
+    /// Whether the statement has left something in the session that the reply cannot carry.
+    abstract boolean hasLeftSessionState(boolean hasMessages);
+
+    /// Whether the statements may run under a newer schema than the gateway's.
+    abstract boolean followsSchemaChanges();
+
+    /// Returns an error as the client gets it. Returns null if the gateway has to find out by a run
+    /// of its own.
+    abstract @Nullable ClientError forClient(QuorateException error);
+
+    /// Whether a second run on this node would end in the same error.
+    abstract boolean isLikelyAgain(QuorateException error);
+
+    /// Whether the rows so far leave too little room for a further statement.
+    abstract boolean isFull();
+
+    // The steps that the protocols share.
 
     /// Gives the delegate's session the state of the gateway's.
     void takeOverSession() {
@@ -140,37 +172,34 @@ final class DelegateWork {
         transactions.writerId().setRoot(root);
         transactions.deferred().setPartial(scope != null && scope.hasChecks());
         parts.functions().sequences().setMayDraw(!hasSiblings());
-        session.nestedTables().setListener(isRoutineRun ? _ -> refuseEarly() : null);
+        Runnable check = nestedStatementCheck();
+        session.nestedTables().setListener(check == null ? null : _ -> check.run());
     }
 
     private InternalTransaction begin(TransactionOptions options) {
         return switch (request.scope()) {
-            case InLeaf scope when isRoutineRun -> {
-                leaf = leaves.beginCompleteLeaf(scope.seed(), options.lockTimeoutMillis());
-                leaf.setWaitCheck(this::yieldUnreachedTables);
-                yield leaf.transaction();
-            }
             case InLeaf scope -> {
-                leaf = leaves.beginLeaf(scope.seed());
+                leaf = beginLeaf(scope, options);
                 yield leaf.transaction();
             }
             case ForwardRequest.Whole scope -> {
-                boolean hasRoutines =
-                        isRoutineRun || request.calls().getFirst().nested().ranStatements();
-                TransactionOptions own =
-                        new TransactionOptions(
-                                options.isolation(),
-                                scope.isOptimistic() ? LockMode.OPTIMISTIC : LockMode.PESSIMISTIC,
-                                options.readOnly(),
-                                scope.isOptimistic() && !hasRoutines,
-                                0);
-                whole = leaves.beginWhole(own, scope.receipt());
-                if (isRoutineRun) {
-                    whole.setLockTimeout(options.lockTimeoutMillis());
-                }
+                whole = beginWhole(scope, options);
                 yield whole.transaction();
             }
         };
+    }
+
+    /// Begins a transaction that the delegate commits together with the receipt.
+    Whole beginWithReceipt(
+            ForwardRequest.Whole scope, TransactionOptions options, boolean hasRoutines) {
+        TransactionOptions own =
+                new TransactionOptions(
+                        options.isolation(),
+                        scope.isOptimistic() ? LockMode.OPTIMISTIC : LockMode.PESSIMISTIC,
+                        options.readOnly(),
+                        scope.isOptimistic() && !hasRoutines,
+                        0);
+        return leaves.beginWhole(own, scope.receipt());
     }
 
     Result run(Call call) {
@@ -186,7 +215,7 @@ final class DelegateWork {
 
     private Result runPart(Call call) {
         beginStatement(call, List.of());
-        StatementContext context = parts.runner().beginUtility();
+        StatementContext context = parts.runner().contexts().beginUtility();
         ByteSlice state;
         try (BodyRunner callers = parts.bodies().enterProcedure(context, false);
                 BodyRunner body = parts.bodies().enterProcedure(context, false)) {
@@ -336,38 +365,20 @@ final class DelegateWork {
         if (request.holdsAdvisoryLocks() && isFirstCall) {
             transactions.locks().fenceRemote();
         }
-        parts.bodies().allow(allowedFor(call));
+        parts.bodies().allow(delegate.hasTemporary() ? Allowed.NOTHING : allowedFor(call));
         session.nestedTables().start();
     }
 
-    private Allowed allowedFor(Call call) {
-        if (delegate.hasTemporary()) {
-            return Allowed.NOTHING;
-        }
-        if (isRoutineRun) {
-            return Allowed.ALL;
-        }
-        // Siblings share one snapshot, but each statement of a routine needs its own.
-        return call.nested().ranStatements() && !hasSiblings()
-                ? Allowed.STATEMENTS
-                : Allowed.EXPRESSIONS;
-    }
-
-    private boolean hasSiblings() {
+    boolean hasSiblings() {
         return request.scope() instanceof InLeaf scope && scope.hasSiblings();
     }
 
     /// Notes what the statement has used, and returns a leaf's changes to published tables.
     private ByteSlice endStatement(Call call, boolean hasChecks) {
         NestedTables nested = session.nestedTables().end();
-        nestedTables = isRoutineRun ? nested : NestedTables.NONE;
-        if (leaf != null) {
-            // The root of a brief leaf has locked, pinned and seeded just the tables that it
-            // expected.
-            refuseIf(!isRoutineRun && !nested.equals(call.nested()));
-            // No root has plans for the deferred checks of routines.
-            refuseIf(nested.ranStatements() && hasChecks);
-        }
+        noteNested(nested, call);
+        // No root has plans for the deferred checks of routines.
+        refuseIf(leaf != null && nested.ranStatements() && hasChecks);
         if (request.scope() instanceof InLeaf) {
             transactions
                     .locks()
@@ -382,64 +393,33 @@ final class DelegateWork {
         return leaf == null ? ByteSlice.EMPTY : transactions.captured().takeEncoded();
     }
 
-    /// Ends a routine run that waits for a row while another session wants a table that the run has not reached. The root has locked
-    /// that table in advance, so if that session holds the row, there would be a deadlock that PostgreSQL does not have.
-    private void yieldUnreachedTables() {
-        if (Stream.concat(
-                        plannedLocks.stream(), request.calls().getFirst().nested().locks().stream())
-                .anyMatch(lock -> transactions.locks().lacksContended(lock.tag(), lock.mode()))) {
-            throw Restart.NEEDS_GATEWAY.mark(SchemaPin.schemaChanged());
-        }
-    }
-
-    /// Ends a routine run as soon as it is certain to be refused. The search for triggers is linear, so it becomes ever rarer.
-    private void refuseEarly() {
-        requireSchemaOfRoot();
-        refuseIf(
-                leaf == null
-                        ? Long.bitCount(++nestedStatements) == 1
-                                && transactions.deferred().hasTriggers()
-                        : isLeafTooLarge() || !transactions.deferred().isEmpty());
-    }
-
     /// Throws if the statement has left anything that a reply cannot carry, or ran under another schema.
     private void requireTransferable() {
         requireSchemaOfRoot();
         boolean hasMessages =
                 !parts.notices().take().isEmpty() || transactions.channels().mark() > 0;
-        refuseIf(isRoutineRun ? parts.cursors().hasDeclared() : hasMessages);
+        refuseIf(hasLeftSessionState(hasMessages));
         refuseIf(transactions.deferred().hasTriggers() || isLeafTooLarge());
     }
 
-    private static void refuseIf(boolean needsGateway) {
+    static void refuseIf(boolean needsGateway) {
         if (needsGateway) {
             throw Restart.NEEDS_GATEWAY.error();
         }
     }
 
-    private void requireSchemaOfRoot() {
+    void requireSchemaOfRoot() {
         if (lacksSchemaOfRoot()) {
             throw Restart.NEEDS_GATEWAY.mark(SchemaPin.schemaChanged());
         }
     }
 
-    /// A routine run follows schema changes as any session does, unless its root keeps a snapshot. A root checks the relations afterwards.
     boolean lacksSchemaOfRoot() {
-        boolean followsChanges =
-                isRoutineRun
-                        && (request.scope() instanceof ForwardRequest.Whole
-                                || transactions.active().isolation() == Isolation.READ_COMMITTED);
-        return !followsChanges && session.schema().version() != request.schemaVersion();
+        return !followsSchemaChanges() && session.schema().version() != request.schemaVersion();
     }
 
-    private boolean isLeafTooLarge() {
-        int bytesMax = isRoutineRun ? ForwardWire.COMPLETE_LEAF_BYTES_MAX : BRIEF_BYTES_MAX;
-        return leaf != null && leaf.bytes() > bytesMax;
-    }
-
-    /// Whether the rows of a pipeline have used half of their room.
-    boolean isHalfFull() {
-        return rowBytesLeft < BRIEF_BYTES_MAX / 2;
+    boolean isLeafTooLarge() {
+        return leaf != null && leaf.bytes() > leafBytesMax();
     }
 
     @Nullable Leaf leaf() {
@@ -454,8 +434,12 @@ final class DelegateWork {
         return List.copyOf(tableLocks);
     }
 
-    NestedTables nestedTables() {
-        return nestedTables;
+    List<Lock> plannedLocks() {
+        return plannedLocks;
+    }
+
+    int rowBytesLeft() {
+        return rowBytesLeft;
     }
 
     List<Notification> notifications() {

@@ -121,8 +121,11 @@ public final class Delegates implements AutoCloseable {
         leases.put(request.id(), lease);
         try {
             DelegateWork work =
-                    new DelegateWork(
-                            services.env(), transactions, routes, delegate, request, lease);
+                    request.isRoutineRun()
+                            ? new RoutineWork(
+                                    services.env(), transactions, routes, delegate, request, lease)
+                            : new BriefWork(
+                                    services.env(), transactions, routes, delegate, request, lease);
             return new DelegateRun(request, delegate, routes, lease, work).run();
         } finally {
             leases.remove(request.id());

@@ -221,7 +221,7 @@ final class SessionParts implements AutoCloseable {
                                 services.schemas(),
                                 session,
                                 memory.state(),
-                                () -> runner().requireSessionTransaction()),
+                                () -> runner().inner().requireSessionTransaction()),
                         new SessionSignals(
                                 services.env(), services.coordination().sessions(), session),
                         new CatalogCalls(

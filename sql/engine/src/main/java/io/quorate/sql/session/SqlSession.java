@@ -632,7 +632,7 @@ public final class SqlSession
         return attend(() -> {
             dispatcher.applySchemaChange(description, change);
             if (commits) {
-                runner.commit();
+                runner.commits().commit();
             }
             return takeNotices();
         });
@@ -665,9 +665,9 @@ public final class SqlSession
         String sqlState = null;
         try {
             activity.startTimeout();
-            runner.commit();
+            runner.commits().commit();
         } catch (QuorateException error) {
-            QuorateException visible = runner.visible(error);
+            QuorateException visible = runner.errors().visible(error);
             sqlState = visible.sqlState();
             throw visible;
         } finally {

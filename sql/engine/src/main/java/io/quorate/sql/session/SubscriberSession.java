@@ -323,9 +323,11 @@ public final class SubscriberSession implements AutoCloseable {
         sql.attend(() -> {
             change.accept(
                     new SubscriptionRows(
-                            runner.child(runner.beginUtility(), session.schema()).transaction(),
+                            runner.contexts()
+                                    .child(runner.contexts().beginUtility(), session.schema())
+                                    .transaction(),
                             subscription));
-            return session.roles().asDefiner(Principal.NOBODY, runner::commit);
+            return session.roles().asDefiner(Principal.NOBODY, runner.commits()::commit);
         });
         endStatement();
     }
@@ -353,7 +355,7 @@ public final class SubscriberSession implements AutoCloseable {
 
     /// Runs the deferred checks and triggers now.
     public void runDeferred() {
-        as(triggerRole, () -> runner.runDeferred(true));
+        as(triggerRole, () -> runner.commits().runDeferred(true));
     }
 
     private void as(long role, Runnable work) {

@@ -148,7 +148,7 @@ final class Body implements BodyRunner {
         transactions = session.transactions();
         runner = bodies.runner();
         depth = parent == null ? 1 : parent.depth + 1;
-        callerTables = runner.changedTables();
+        callerTables = runner.errors().changedTables();
         memory = bodies.memory().statement();
         callerBytes = memory.suspend();
     }
@@ -483,7 +483,7 @@ final class Body implements BodyRunner {
                     ? runPlanned((BodyPlan) statement, variables, rowsMax, sink)
                     : runUtility(statement, variables, rowsMax, sink);
         } catch (QuorateException error) {
-            throw runner.visible(error);
+            throw runner.errors().visible(error);
         } finally {
             running = null;
             memory.forgetSince(mark);
@@ -564,7 +564,7 @@ final class Body implements BodyRunner {
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute " + command.get() + " in a query that reads the past");
         }
-        runner.requireSessionTransaction();
+        runner.inner().requireSessionTransaction();
     }
 
     private Result runUtility(
@@ -605,7 +605,7 @@ final class Body implements BodyRunner {
         if (action != null) {
             session.roles().requireUnrestricted(action);
         }
-        if (runner.refusesSchemaChange()
+        if (runner.ddl().refusesSchemaChange()
                 && (StatementKinds.changesSchema(tree)
                         || tree instanceof UtilityStatement.Rebuild)) {
             throw new QuorateException(
@@ -788,7 +788,7 @@ final class Body implements BodyRunner {
     public String openCursor(
             @Nullable String name, BodyStatement query, Variables variables, boolean scrolls) {
         beginCursorStatement();
-        runner.requireSessionTransaction();
+        runner.inner().requireSessionTransaction();
         try {
             Opened opened = portalOf(query, ((BodyPlan) query).ofCursor(), variables);
             return bodies.cursors().open(name, opened.description(), opened.portal(), scrolls);
@@ -806,7 +806,7 @@ final class Body implements BodyRunner {
     @Override
     public Result fetch(UtilityStatement.Fetch fetch, RowSink sink) {
         beginCursorStatement();
-        runner.requireSessionTransaction();
+        runner.inner().requireSessionTransaction();
         NamedPortal cursor = bodies.cursors().move(fetch.cursor().text());
         List<OutputColumn> columns =
                 Objects.requireNonNullElse(
@@ -846,7 +846,7 @@ final class Body implements BodyRunner {
     @Override
     public void closeCursor(String name) {
         beginCursorStatement();
-        runner.requireSessionTransaction();
+        runner.inner().requireSessionTransaction();
         bodies.cursors().close(name);
     }
 
@@ -914,7 +914,7 @@ final class Body implements BodyRunner {
         bodies.noteChange();
         transactions.guard().readLocks().beforeEndInProcedure();
         if (commits) {
-            runner.commit();
+            runner.commits().commit();
         } else {
             transactions.completion().rollback();
         }
@@ -938,7 +938,7 @@ final class Body implements BodyRunner {
             memory.resume(callerBytes);
             StatementMemory.unpin(stackBytes);
             bodies.resume(parent);
-            runner.setChangedTables(callerTables);
+            runner.errors().setChangedTables(callerTables);
             if (resumeCaller != null) {
                 resumeCaller.run();
             }

@@ -102,7 +102,7 @@ public final class SessionBodies implements Bodies {
 
     @Override
     public void requireSessionTransaction() {
-        runner.requireSessionTransaction();
+        runner.inner().requireSessionTransaction();
     }
 
     @Override

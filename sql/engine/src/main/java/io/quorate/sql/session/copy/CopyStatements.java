@@ -84,7 +84,7 @@ public final class CopyStatements {
                 RowStatement.of(schema -> planInsert(targetOf(source, schema), options, schema));
         // The condition is planned later, and may call a routine that needs row locks.
         StatementContext context =
-                runner.admitChild(parent, insert, standsAlone && copy.where() == null);
+                runner.inner().admitChild(parent, insert, standsAlone && copy.where() == null);
         Schema schema = context.schema();
         CopyIn.Target target = targetOf(source, schema);
         Expression where = copy.where();
@@ -104,14 +104,14 @@ public final class CopyStatements {
                 insert.planFor(schema),
                 filter,
                 () -> {
-                    StatementContext again = runner.readmitChild(parent, insert);
+                    StatementContext again = runner.inner().readmitChild(parent, insert);
                     if (targetOf(source, again.schema()).table().oid() != target.table().oid()) {
                         throw SchemaPin.schemaChanged();
                     }
                     return new CopyIn.Admitted(again, insert.planFor(again.schema()));
                 },
-                standsAlone ? runner::commit : () -> {},
-                runner::visible);
+                standsAlone ? runner.commits()::commit : () -> {},
+                runner.errors()::visible);
     }
 
     /// Begins the copy of a subscribed table, in text format.
@@ -122,11 +122,11 @@ public final class CopyStatements {
     /// @param insert has the values of the columns as its parameters
     public CopyInSink forSubscription(
             TableDescriptor table, List<ColumnDescriptor> columns, RowStatement insert) {
-        StatementContext parent = runner.beginUtility();
+        StatementContext parent = runner.contexts().beginUtility();
         StatementContext context =
                 session.transactions().active().allowsLoadInto(table.withoutDefaultsOf(columns))
-                        ? runner.child(parent, session.schema())
-                        : runner.admitChild(parent, insert, false);
+                        ? runner.contexts().child(parent, session.schema())
+                        : runner.inner().admitChild(parent, insert, false);
         return new CopyIn(
                 session,
                 jobs,
@@ -197,7 +197,7 @@ public final class CopyStatements {
 
     private RowSource read(RowStatement query, StatementContext parent) {
         session.transactions().guard().readLocks().beginClientStatement(block.standsAlone());
-        StatementContext context = runner.admitChild(parent, query, false);
+        StatementContext context = runner.inner().admitChild(parent, query, false);
         Execution execution = context.start(query.planFor(context.schema()));
         return new RowSource() {
             @Override

@@ -6,12 +6,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionLocation;
+import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.Notification;
 import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
-import io.quorate.sql.session.forward.ForwardWire.Notices;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.tso.api.Timestamp;
@@ -169,5 +169,11 @@ public sealed interface ForwardReply {
             error = context == null ? error : error.withContext(context);
             return routine == null ? error : error.withRoutine(routine);
         }
+    }
+
+    /// @param earlier how many notices of the request precede these
+    /// @param isFull whether the delegate waits for the next poll
+    record Notices(long earlier, List<Notice> list, boolean isFull) {
+        public static final Notices NONE = new Notices(0, List.of(), false);
     }
 }

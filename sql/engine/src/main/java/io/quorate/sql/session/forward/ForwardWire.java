@@ -4,13 +4,12 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Network.Service;
-import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.exec.NestedTables;
+import io.quorate.sql.session.forward.ForwardReply.Notices;
 import io.quorate.sql.session.forward.ForwardReply.Ran;
 import io.quorate.sql.session.forward.ForwardReply.Result;
 import io.quorate.sql.session.forward.ForwardRequest.Call;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
-import java.util.List;
 
 /// The services of forwarding. Their names end in the release's newest cluster version, so no other
 /// release serves them, and each release may change their messages.
@@ -70,11 +69,5 @@ public final class ForwardWire {
     public record Progress(boolean isRunning, Notices notices) {
         /// The request has not arrived, or has ended.
         public static final Progress NONE = new Progress(false, Notices.NONE);
-    }
-
-    /// @param earlier how many notices of the request precede these
-    /// @param isFull whether the delegate waits for the next poll
-    public record Notices(long earlier, List<Notice> list, boolean isFull) {
-        public static final Notices NONE = new Notices(0, List.of(), false);
     }
 }

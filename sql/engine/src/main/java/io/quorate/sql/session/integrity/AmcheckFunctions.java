@@ -111,7 +111,8 @@ public final class AmcheckFunctions implements Language {
             TableChecker.Task task) {
         session.transactions().starter().requireGateway();
         TableChecker checker = checkers.get();
-        runner.runAsStatement(() -> checker.run(checker.runner().beginUtility(), tables, task));
+        runner.runAsStatement(
+                () -> checker.run(checker.runner().contexts().beginUtility(), tables, task));
     }
 
     private static TableDescriptor tableOfIndex(long oid, Schema schema) {

@@ -36,7 +36,9 @@ public record TableChecker(
     public void run(
             StatementContext parent, Function<Schema, List<TableDescriptor>> tables, Task task) {
         StatementContext context =
-                runner.admitReader(parent, schema -> withReferenced(tables.apply(schema), schema));
+                runner.inner()
+                        .admitReader(
+                                parent, schema -> withReferenced(tables.apply(schema), schema));
         Schema schema = context.schema();
         ExecutionContext execution = context.execution(new Object[0]);
         BindContext names = new BindContext(schema, session.searchPath(), session.format());

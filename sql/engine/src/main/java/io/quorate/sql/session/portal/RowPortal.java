@@ -75,7 +75,7 @@ public final class RowPortal implements QueryPortal {
             succeeded = true;
             return isDone ? new Outcome.Complete(tag()) : new Outcome.Suspended();
         } catch (QuorateException error) {
-            throw runner.visible(error);
+            throw runner.errors().visible(error);
         } finally {
             if (!succeeded) {
                 close();

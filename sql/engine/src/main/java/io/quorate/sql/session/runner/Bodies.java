@@ -18,7 +18,7 @@ public interface Bodies {
     /// @param mayEndTransaction false to refuse COMMIT and ROLLBACK even outside a transaction block
     BodyRunner enterProcedure(StatementContext caller, boolean mayEndTransaction);
 
-    /// For a built-in function that writes. See [StatementRunner#requireSessionTransaction].
+    /// For a built-in function that writes. See [InnerStatements#requireSessionTransaction].
     void requireSessionTransaction();
 
     /// See [io.quorate.sql.function.CallContext#currentRowKey].

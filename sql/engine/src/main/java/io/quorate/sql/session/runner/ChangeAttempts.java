@@ -84,13 +84,15 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
             // shows.
             visibleSchema.reload();
         }
-        Admitted admitted = runner.admit(statement, this, failedTransactions + restarts == 0);
+        Admitted admitted =
+                runner.contexts().admit(statement, this, failedTransactions + restarts == 0);
         if (commitsItself && admitted.plan().mayRunVolatileRoutine()) {
             runner.sequences().startJournal();
         }
-        StatementContext context = runner.contextOf(admitted, null);
+        StatementContext context = runner.contexts().contextOf(admitted, null);
         try {
-            ExecutionContext execution = runner.executionOf(statement, context, commitsItself);
+            ExecutionContext execution =
+                    runner.contexts().executionOf(statement, context, commitsItself);
             // The snapshot of a plain INSERT may lack commits from before it began. They must leave
             // no gap in a sequence.
             HeldRows rows =

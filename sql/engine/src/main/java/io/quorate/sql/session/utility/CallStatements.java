@@ -102,7 +102,7 @@ final class CallStatements {
         RowStatement query =
                 new RowStatement(
                         schema -> planner.plan(call, schema, handle.settledTypes()), values, null);
-        StatementContext context = runner.admitChild(parent, query, false);
+        StatementContext context = runner.inner().admitChild(parent, query, false);
         CompiledPlan plan = query.planFor(context.schema());
         List<OutputColumn> columns = plan.physical().columns();
         if (!handle.hasColumns(outputsOf(columns))) {

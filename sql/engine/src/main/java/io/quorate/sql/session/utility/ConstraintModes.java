@@ -42,7 +42,7 @@ final class ConstraintModes {
             checks.set(constraints, set.deferred());
         }
         if (!set.deferred()) {
-            runner.runDeferred(false);
+            runner.commits().runDeferred(false);
         }
     }
 

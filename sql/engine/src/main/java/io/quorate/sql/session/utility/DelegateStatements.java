@@ -65,6 +65,7 @@ public final class DelegateStatements implements ClientStatements {
             session.transactions().channels().send(notify.channel().text(), notify.payload());
             return new UtilityResult.Done("NOTIFY");
         }
-        return CallStatements.resultOf(handle, calls.run(handle, values, runner.beginUtility()));
+        return CallStatements.resultOf(
+                handle, calls.run(handle, values, runner.contexts().beginUtility()));
     }
 }

@@ -72,7 +72,7 @@ final class PastRows implements PastQuery {
             Execution running = execution;
             if (running == null) {
                 CompiledPlan planned = plan();
-                StatementContext context = runner.child(parent, visibleSchema.schema());
+                StatementContext context = runner.contexts().child(parent, visibleSchema.schema());
                 running = planned.start(context.execution(values));
                 execution = running;
             }

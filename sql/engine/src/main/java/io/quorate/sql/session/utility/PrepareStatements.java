@@ -119,7 +119,7 @@ final class PrepareStatements {
         }
         if (handle.hasDomains(session.schema())) {
             RowStatement checks = domainChecks(handle, values);
-            firstRow(checks, values, runner.admitChild(context, checks, false));
+            firstRow(checks, values, runner.inner().admitChild(context, checks, false));
         }
         return handle.values(values);
     }
@@ -127,7 +127,7 @@ final class PrepareStatements {
     /// Fits the values of a Bind message to their domains, and throws if one is refused, whether or not the statement uses it.
     void checkDomains(StatementHandle handle, @Nullable Object[] values) {
         RowStatement checks = domainChecks(handle, values);
-        runner.runBeforeStatement(checks, context -> firstRow(checks, values, context));
+        runner.inner().runBeforeStatement(checks, context -> firstRow(checks, values, context));
     }
 
     /// Fits the values to their domains, and returns the query that checks them.
@@ -151,7 +151,7 @@ final class PrepareStatements {
                                 schema,
                                 DeclaredParameters.NONE));
         @Nullable Object[] row =
-                firstRow(query, new Object[0], runner.admitChild(parent, query, false));
+                firstRow(query, new Object[0], runner.inner().admitChild(parent, query, false));
         return row == null ? null : row[0];
     }
 

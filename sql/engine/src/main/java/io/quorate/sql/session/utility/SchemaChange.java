@@ -142,8 +142,8 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public <T> T commitStep(Supplier<T> step) {
         try {
-            T result = runner.changeSchema(step);
-            runner.commit();
+            T result = runner.ddl().changeSchema(step);
+            runner.commits().commit();
             return result;
         } catch (RuntimeException failure) {
             transactions.completion().rollback();
@@ -163,7 +163,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public void refusePending(TableDescriptor table, String command) {
-        if (runner.hasPendingEvents(table.oid())) {
+        if (runner.commits().hasPendingEvents(table.oid())) {
             throw new QuorateException(
                     ErrorCode.OBJECT_IN_USE,
                     "cannot "
@@ -188,7 +188,8 @@ final class SchemaChange implements DdlStatementSession, JobSession {
                     && trigger.firesOn(
                             TriggerDescriptor.Event.TRUNCATE,
                             session.settings().forStatements().isReplica())) {
-                TriggerHost host = (TriggerHost) runner.child(parent, session.schema()).calls();
+                TriggerHost host =
+                        (TriggerHost) runner.contexts().child(parent, session.schema()).calls();
                 TriggerCall call =
                         new TriggerCall(
                                 table, trigger, TriggerDescriptor.Event.TRUNCATE, null, null);
@@ -337,8 +338,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     public Execution run(Statement query) {
         if (prepared != null) {
             Schema schema = session.schema();
-            return runner.startInSchemaChange(
-                    parent, schema, prepared.planFor(schema), prepared.parameters());
+            return runner.ddl()
+                    .startInSchemaChange(
+                            parent, schema, prepared.planFor(schema), prepared.parameters());
         }
         return start(context ->
                 tools.binder()
@@ -396,11 +398,11 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     private Execution start(CompiledPlan plan, Schema schema) {
-        return runner.startInSchemaChange(parent, schema, plan, new Object[0]);
+        return runner.ddl().startInSchemaChange(parent, schema, plan, new Object[0]);
     }
 
     private ExecutionContext context(Schema schema) {
-        return runner.child(parent, schema).execution(new Object[0]);
+        return runner.contexts().child(parent, schema).execution(new Object[0]);
     }
 
     @Override
@@ -538,7 +540,8 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public void validate(RoutineDescriptor routine) {
         Schema schema = changes().known();
-        routines.validate(RoutineHost.of(runner.child(parent, schema).calls()), schema, routine);
+        routines.validate(
+                RoutineHost.of(runner.contexts().child(parent, schema).calls()), schema, routine);
     }
 
     private int clusterVersion() {

@@ -245,7 +245,7 @@ final class Snapshots {
                 block.refuseStatements();
             } else if (!isComplete) {
                 isComplete = true;
-                portals.runner().commit();
+                portals.runner().commits().commit();
             }
             return outcome;
         }

@@ -168,7 +168,7 @@ public final class StatementDispatcher implements ClientStatements {
             try {
                 prepared.checkDomains(handle, values);
             } catch (QuorateException error) {
-                throw runner.visible(error);
+                throw runner.errors().visible(error);
             }
         }
     }
@@ -191,7 +191,7 @@ public final class StatementDispatcher implements ClientStatements {
 
     /// Runs schema work that commits its own steps.
     public void runSteps(Consumer<JobSession> steps) {
-        steps.accept(schemaChange(runner.beginUtility()));
+        steps.accept(schemaChange(runner.contexts().beginUtility()));
     }
 
     /// Runs a schema change that has no SQL form, as a statement of the session's transaction.
@@ -199,14 +199,15 @@ public final class StatementDispatcher implements ClientStatements {
         if (transactions.active().isOnStandby()) {
             throw transactions.active().readOnlyError("change the schema");
         }
-        SchemaChange ddl = schemaChange(runner.beginUtility());
+        SchemaChange ddl = schemaChange(runner.contexts().beginUtility());
         audit.run(
                 description,
                 () ->
-                        runner.changeSchema(() -> {
-                            change.accept(ddl);
-                            return ddl;
-                        }));
+                        runner.ddl()
+                                .changeSchema(() -> {
+                                    change.accept(ddl);
+                                    return ddl;
+                                }));
     }
 
     private void requireReady(Statement statement) {
@@ -250,7 +251,7 @@ public final class StatementDispatcher implements ClientStatements {
             requireReady(statement);
             return audit.run(statement, handle.text(), () -> authorizeAndDispatch(handle, values));
         } catch (QuorateException error) {
-            throw runner.visible(error);
+            throw runner.errors().visible(error);
         }
     }
 
@@ -269,7 +270,7 @@ public final class StatementDispatcher implements ClientStatements {
         Supplier<UtilityResult> work =
                 () -> {
                     session.authorize(statement, session.schema(), session.searchPath());
-                    return dispatch(handle, values, runner.beginUtility());
+                    return dispatch(handle, values, runner.contexts().beginUtility());
                 };
         if (!StatementKinds.writesCatalog(statement) || !active.isOnStandby()) {
             return work.get();
@@ -421,17 +422,18 @@ public final class StatementDispatcher implements ClientStatements {
         }
         SchemaObjects temporary = transactions.temporary().mark().objects();
         String done =
-                runner.changeSchema(() -> {
-                    String result =
-                            statement instanceof UtilityStatement.Rebuild rebuild
-                                    ? DdlStatements.keepingRowTypes(
-                                            ddl, () -> integrity(ddl).rebuild(rebuild))
-                                    : services.ddlStatements().run(statement, ddl);
-                    if (transactions.temporary().mark().objects() != temporary) {
-                        session.roles().requireUnrestricted("change temporary objects");
-                    }
-                    return result;
-                });
+                runner.ddl()
+                        .changeSchema(() -> {
+                            String result =
+                                    statement instanceof UtilityStatement.Rebuild rebuild
+                                            ? DdlStatements.keepingRowTypes(
+                                                    ddl, () -> integrity(ddl).rebuild(rebuild))
+                                            : services.ddlStatements().run(statement, ddl);
+                            if (transactions.temporary().mark().objects() != temporary) {
+                                session.roles().requireUnrestricted("change temporary objects");
+                            }
+                            return result;
+                        });
         ddl.replanPendingChecks();
         return done;
     }
@@ -444,8 +446,9 @@ public final class StatementDispatcher implements ClientStatements {
         Timestamp at = time == null ? null : snapshots.timestampOf(time);
 
         String tag =
-                runner.changeSchema(
-                        () -> new Flashback(services.history(), ddl).run(statement, at));
+                runner.ddl()
+                        .changeSchema(
+                                () -> new Flashback(services.history(), ddl).run(statement, at));
         ddl.replanPendingChecks();
         return tag;
     }
@@ -468,10 +471,11 @@ public final class StatementDispatcher implements ClientStatements {
             session.warn(
                     "01000", "\"log_min_messages\" has no effect on a node inside an application");
         }
-        return runner.changeSchema(() -> {
-            changed.forEach(transactions.starter().changes()::putSetting);
-            return "ALTER SYSTEM";
-        });
+        return runner.ddl()
+                .changeSchema(() -> {
+                    changed.forEach(transactions.starter().changes()::putSetting);
+                    return "ALTER SYSTEM";
+                });
     }
 
     private SchemaChange schemaChange(StatementContext context) {

@@ -10,12 +10,12 @@ record SubscriptionSteps(StatementRunner runner, SchemaChange ddl)
         implements SubscriptionChanges.Steps {
     @Override
     public <T> T run(Supplier<T> step) {
-        return runner.changeSchema(step);
+        return runner.ddl().changeSchema(step);
     }
 
     @Override
     public void commit() {
-        runner.commit();
+        runner.commits().commit();
     }
 
     @Override

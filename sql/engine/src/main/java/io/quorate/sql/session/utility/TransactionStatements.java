@@ -47,7 +47,7 @@ final class TransactionStatements {
                 yield begin.start() ? "START TRANSACTION" : "BEGIN";
             }
             case TransactionStatement.Commit commit ->
-                    end("COMMIT", commit.chain(), runner::commit);
+                    end("COMMIT", commit.chain(), runner.commits()::commit);
             case TransactionStatement.Rollback rollback ->
                     end(
                             "ROLLBACK",

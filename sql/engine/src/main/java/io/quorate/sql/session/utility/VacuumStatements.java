@@ -157,11 +157,12 @@ final class VacuumStatements {
     }
 
     private TableDescriptor analyzeWithin(TableDescriptor table, Set<Integer> columnIds) {
-        return runner.changeSchema(() -> {
-            statistics.analyzeWithin(
-                    table, columnIds, starter.changes(), session.principal().sessionUser());
-            return table;
-        });
+        return runner.ddl()
+                .changeSchema(() -> {
+                    statistics.analyzeWithin(
+                            table, columnIds, starter.changes(), session.principal().sessionUser());
+                    return table;
+                });
     }
 
     private static int columnId(TableDescriptor table, Name name) {
