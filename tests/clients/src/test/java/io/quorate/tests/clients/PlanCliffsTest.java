@@ -193,7 +193,13 @@ class PlanCliffsTest {
                 "SET LOCAL temp_file_limit = 16");
         try {
             assertThat(query(connection, sql)).containsExactly("400");
-            execute(connection, "SET LOCAL temp_file_limit = -1");
+            execute(connection, "SET LOCAL work_mem = '1MB'", "SET LOCAL temp_file_limit = 0");
+            assertThat(
+                            query(
+                                    connection,
+                                    "WITH c AS MATERIALIZED (SELECT id, md5(id::text) name FROM sale) SELECT count(*) FROM (SELECT repeat('y', 300) || (SELECT name FROM c WHERE id = g LIMIT 1) FROM generate_series(1, 400) g ORDER BY 1 OFFSET 0) sorted"))
+                    .containsExactly("400");
+            execute(connection, "SET LOCAL work_mem = '64kB'", "SET LOCAL temp_file_limit = -1");
             assertThat(query(connection, sql.replace("400", "1500"))).containsExactly("1500");
         } finally {
             execute(connection, "ROLLBACK");

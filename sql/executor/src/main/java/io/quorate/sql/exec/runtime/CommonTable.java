@@ -19,6 +19,10 @@ public final class CommonTable implements Frame.Resource {
     /// Names a common table, or the working table of a recursion, in a [Frame].
     public record Key(int id) {}
 
+    /// Rows that no reader has asked for may fill such a part of `work_mem`. They stay, so the other
+    /// operators need the rest.
+    private static final int AHEAD_PARTS = 4;
+
     private final PlanNode plan;
     private final Frame frame;
     private final boolean modifiesData;
@@ -104,7 +108,7 @@ public final class CommonTable implements Frame.Resource {
             return isComplete;
         }
         for (@Nullable Object[] row = compute(); row != null; row = compute()) {
-            if (!tail().tryAddInMemory(row)) {
+            if (!tail().tryAddInMemory(row, frame.run().workspace().quotaBytes() / AHEAD_PARTS)) {
                 pending = row;
                 return false;
             }

@@ -45,8 +45,11 @@ public final class HeldRows implements Iterable<@Nullable Object[]>, AutoCloseab
     }
 
     /// Adds a row if the rows are in memory and it fits there. Returns whether the row was added.
-    public boolean tryAddInMemory(@Nullable Object[] row) {
-        return file == null && tryHold(row, HeapSize.of(row) + SLOT_BYTES);
+    ///
+    /// @param bytesMax the most memory that all rows may then take
+    public boolean tryAddInMemory(@Nullable Object[] row, long bytesMax) {
+        long bytes = HeapSize.of(row) + SLOT_BYTES;
+        return file == null && rowBytes + bytes <= bytesMax && tryHold(row, bytes);
     }
 
     private void add(@Nullable Object[] row, long bytes) {
