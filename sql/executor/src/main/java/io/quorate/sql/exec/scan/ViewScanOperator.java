@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.scan;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.catalog.DefinitionColumns;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -18,6 +19,7 @@ public final class ViewScanOperator implements Operator {
     private final ViewRows computed;
     private Iterator<@Nullable Object[]> rows = Collections.emptyIterator();
 
+    private @Nullable DefinitionColumns definitions;
     private @Nullable Stream<@Nullable Object[]> stored;
 
     public ViewScanOperator(PlanNode.ViewScan node, Frame frame) {
@@ -29,6 +31,7 @@ public final class ViewScanOperator implements Operator {
     @Override
     public void open() {
         close();
+        definitions = DefinitionColumns.of(node.view(), frame.call()::setting);
         rows = computed.open();
     }
 
@@ -36,7 +39,8 @@ public final class ViewScanOperator implements Operator {
     public @Nullable Object @Nullable [] next() {
         while (rows.hasNext() || openStored()) {
             Cancellation.step();
-            @Nullable Object[] row = rows.next();
+            @Nullable Object[] row =
+                    definitions == null ? rows.next() : definitions.show(rows.next());
             if (computed.hasWantedKey(row) && frame.passes(node.filter(), row)) {
                 return row;
             }

@@ -2,6 +2,7 @@ package io.quorate.sql.parse.lex;
 
 import io.quorate.common.error.QuorateException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Translates between standard SQL text and that of a session with `standard_conforming_strings`
 /// off, in which a backslash in an ordinary literal is an escape.
@@ -24,24 +25,58 @@ public final class BackslashStrings {
                 true,
                 standard,
                 (start, literal) -> {
+                    if (literal.startsWith("$")) {
+                        standard.append(literal);
+                        return;
+                    }
                     int escaped = literal.indexOf('\\') + 1;
                     onLiteral.accept(escaped < literal.length() ? literal.charAt(escaped) : '\0');
                     standard.append(prefixAt(sql, start)).append(literal);
                 });
     }
 
-    /// Doubles the backslashes in the ordinary literals of standard text.
+    /// Returns a standard definition as it has to be written with the setting off: with the backslashes
+    /// of its ordinary literals doubled, and a dollar-quoted routine body [in both modes][#forBothModes].
     public static String fromStandard(String sql) {
-        StringBuilder doubled = new StringBuilder();
+        StringBuilder shown = new StringBuilder();
         return rewrite(
-                sql, false, doubled, (_, literal) -> doubled.append(literal.replace("\\", "\\\\")));
+                sql,
+                false,
+                shown,
+                (_, literal) ->
+                        shown.append(
+                                literal.startsWith("$")
+                                        ? bodyForBothModes(literal)
+                                        : literal.replace("\\", "\\\\")));
+    }
+
+    /// Returns standard text in a form that means the same in both modes.
+    public static String forBothModes(String sql) {
+        StringBuilder shown = new StringBuilder();
+        return rewrite(
+                sql,
+                false,
+                shown,
+                (start, literal) ->
+                        shown.append(
+                                literal.startsWith("$")
+                                        ? literal
+                                        : prefixAt(sql, start) + literal.replace("\\", "\\\\")));
+    }
+
+    private static String bodyForBothModes(String quoted) {
+        String tag = quoted.substring(0, quoted.indexOf('$', 1) + 1);
+        return tag
+                + forBothModes(quoted.substring(tag.length(), quoted.length() - tag.length()))
+                + tag;
     }
 
     private interface LiteralWriter {
         void write(int start, String literal);
     }
 
-    /// Copies the text to `out`, except that `writer` writes the ordinary literals with a backslash.
+    /// Copies the text to `out`, except that `writer` writes the ordinary and dollar-quoted
+    /// literals that have a backslash.
     private static String rewrite(
             String sql, boolean hasEscapes, StringBuilder out, LiteralWriter writer) {
         if (sql.indexOf('\\') < 0) {
@@ -51,9 +86,11 @@ public final class BackslashStrings {
         int copied = 0;
         int end = 0;
         while (end < sql.length()) {
-            end = endOfNext(lexer, sql);
+            Token token = nextOrNull(lexer);
+            boolean isBroken = token == null;
+            end = token == null ? sql.length() : token.end();
             int start = lexer.tokenStart();
-            if (sql.startsWith("'", start)) {
+            if (sql.startsWith("'", start) || (sql.startsWith("$", start) && !isBroken)) {
                 String literal = sql.substring(start, end);
                 if (literal.indexOf('\\') >= 0) {
                     out.append(sql, copied, start);
@@ -65,13 +102,12 @@ public final class BackslashStrings {
         return out.append(sql, copied, sql.length()).toString();
     }
 
-    /// Returns the end of the next token. A broken token reaches to the end of the text.
-    private static int endOfNext(Lexer lexer, String sql) {
+    /// Returns null for a broken token. The parser stops there with the same error.
+    private static @Nullable Token nextOrNull(Lexer lexer) {
         try {
-            return lexer.next().end();
+            return lexer.next();
         } catch (QuorateException brokenToken) {
-            // The parser stops at this token with the same error.
-            return sql.length();
+            return null;
         }
     }
 
