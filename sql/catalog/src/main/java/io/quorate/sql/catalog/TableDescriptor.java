@@ -164,7 +164,7 @@ public record TableDescriptor(
         return planned.columns.stream()
                         .allMatch(each ->
                                 columns.contains(each) || columns.contains(each.withNotNull(true)))
-                && validIndexes().containsAll(planned.validIndexes());
+                && IndexDescriptor.includes(validIndexes(), planned.validIndexes());
     }
 
     /// Returns the index of the PRIMARY KEY constraint, or null if the table has none.

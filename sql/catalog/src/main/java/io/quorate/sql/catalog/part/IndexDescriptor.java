@@ -243,6 +243,15 @@ public record IndexDescriptor(
         return using != null ? using.options() : hints != null ? hints.options() : List.of();
     }
 
+    /// Whether a list has all indexes of another, apart from the options that are only shown.
+    public static boolean includes(List<IndexDescriptor> all, List<IndexDescriptor> wanted) {
+        return all.containsAll(wanted) || withoutOptions(all).containsAll(withoutOptions(wanted));
+    }
+
+    private static List<IndexDescriptor> withoutOptions(List<IndexDescriptor> indexes) {
+        return indexes.stream().map(index -> index.withOptions(List.of())).toList();
+    }
+
     /// Returns an ordered or inverted index with other [#options].
     public IndexDescriptor withOptions(List<String> options) {
         IndexAttribute.Inverted inverted = attribute(IndexAttribute.Inverted.class);

@@ -100,7 +100,8 @@ public final class SchemaPin {
                     || isBlocked.test(now)
                     || (now.version() != then.version()
                             && !(now.acceptsWritesOf(then.version())
-                                    && validIndexes(now).containsAll(validIndexes(then))))) {
+                                    && IndexDescriptor.includes(
+                                            validIndexes(now), validIndexes(then))))) {
                 return false;
             }
         }

@@ -14,7 +14,7 @@ import java.util.Set;
 /// Checks the options of an inverted or vector index and of its operator classes, and gives them as `name=value`. They tune
 /// structures that only PostgreSQL has, and are kept so that a dump has them.
 final class IndexOptions {
-    private static final Set<String> BOOLEANS =
+    static final Set<String> BOOLEANS =
             Set.of("true", "false", "t", "f", "yes", "no", "y", "n", "on", "off", "1", "0");
 
     private static final int SIGNATURE_BYTES_MAX = 2_024;

@@ -12,12 +12,14 @@ import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.parse.ast.Option;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /// Stores the storage parameters among the [StorageHints], so that catalogs and dumps show them. It
 /// keeps only those that PostgreSQL takes for the kind of relation that Quorate shows.
 public record KeptHints(DdlSession session) {
+    private static final int AGE_MAX = 2_000_000_000;
     private static final Set<String> OF_BTREE = Set.of("fillfactor", "deduplicate_items");
     private static final Set<String> OF_GIST = Set.of("fillfactor", "buffering");
     private static final Set<String> OF_GIN = Set.of("fastupdate", "gin_pending_list_limit");
@@ -91,14 +93,55 @@ public record KeptHints(DdlSession session) {
         for (Option option : options) {
             if (isKept.test(option.name())) {
                 hints.removeIf(each -> each.startsWith(option.name() + "="));
-                if (!resets) {
-                    hints.add(
-                            option.name()
-                                    + "="
-                                    + (option.value() == null ? "true" : option.text()));
+                String value = option.value() == null ? "true" : option.text();
+                if (!resets && isValid(option.name(), value.strip().toLowerCase(Locale.ROOT))) {
+                    hints.add(option.name() + "=" + value);
                 }
             }
         }
         return hints;
+    }
+
+    /// Whether PostgreSQL 15 takes the value. Earlier releases accepted every value, so others are
+    /// still accepted, but a dump with them would not restore there.
+    private static boolean isValid(String name, String value) {
+        return switch (name) {
+            case "fillfactor" -> isIntegerIn(value, 10, 100);
+            case "parallel_workers" -> isIntegerIn(value, 0, 1_024);
+            case "toast_tuple_target" -> isIntegerIn(value, 128, 8_160);
+            case "gin_pending_list_limit" -> isIntegerIn(value, 64, Integer.MAX_VALUE);
+            case "autovacuum_vacuum_cost_limit" -> isIntegerIn(value, 1, 10_000);
+            case "autovacuum_vacuum_threshold", "autovacuum_analyze_threshold" ->
+                    isIntegerIn(value, 0, Integer.MAX_VALUE);
+            case "autovacuum_vacuum_insert_threshold", "log_autovacuum_min_duration" ->
+                    isIntegerIn(value, -1, Integer.MAX_VALUE);
+            case "autovacuum_freeze_min_age", "autovacuum_multixact_freeze_min_age" ->
+                    isIntegerIn(value, 0, AGE_MAX / 2);
+            case "autovacuum_freeze_table_age", "autovacuum_multixact_freeze_table_age" ->
+                    isIntegerIn(value, 0, AGE_MAX);
+            case "autovacuum_freeze_max_age" -> isIntegerIn(value, 100_000, AGE_MAX);
+            case "autovacuum_multixact_freeze_max_age" -> isIntegerIn(value, 10_000, AGE_MAX);
+            case "autovacuum_vacuum_cost_delay",
+                    "autovacuum_vacuum_scale_factor",
+                    "autovacuum_vacuum_insert_scale_factor",
+                    "autovacuum_analyze_scale_factor" ->
+                    value.matches("(\\d+\\.?\\d*|\\.\\d+)(e[-+]?\\d+)?")
+                            && Double.parseDouble(value) <= 100;
+            case "autovacuum_enabled",
+                    "deduplicate_items",
+                    "fastupdate",
+                    "user_catalog_table",
+                    "vacuum_truncate" ->
+                    IndexOptions.BOOLEANS.contains(value);
+            case "buffering" -> value.matches("on|off|auto");
+            case "vacuum_index_cleanup" -> value.matches("on|off|auto|true|false|yes|no|1|0");
+            default -> false;
+        };
+    }
+
+    private static boolean isIntegerIn(String value, long least, long most) {
+        return value.matches("-?\\d{1,10}")
+                && Long.parseLong(value) >= least
+                && Long.parseLong(value) <= most;
     }
 }

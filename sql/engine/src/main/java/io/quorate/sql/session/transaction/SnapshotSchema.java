@@ -145,7 +145,7 @@ final class SnapshotSchema {
                 return false;
             }
         }
-        return older.validIndexes().containsAll(newer.validIndexes())
+        return IndexDescriptor.includes(older.validIndexes(), newer.validIndexes())
                 && older.inheritance().parents().equals(newer.inheritance().parents())
                 && Objects.equals(older.inheritance().bound(), newer.inheritance().bound())
                 && !older.hasPartitionKey();

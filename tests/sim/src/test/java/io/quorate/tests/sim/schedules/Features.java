@@ -323,6 +323,11 @@ final class Features {
             g.rule("resolution", "DO NOTHING");
         }
         for (String table : g.tables) {
+            if (!g.partitioned.contains(table)) {
+                g.change(
+                        "ALTER INDEX IF EXISTS %s_pkey SET (fillfactor = 70)".formatted(table),
+                        "ALTER INDEX IF EXISTS %s_pkey RESET (fillfactor)".formatted(table));
+            }
             if (g.partitioned.contains(table) || g.chance(0.4)) {
                 g.object(
                         "CREATE INDEX %1$s_i ON %1$s %2$s"
