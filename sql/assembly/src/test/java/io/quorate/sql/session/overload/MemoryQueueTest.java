@@ -83,6 +83,22 @@ class MemoryQueueTest {
     }
 
     @Test
+    void newTransactionsBeginAsOthersEndOrTurnOutSlow() {
+        int atOnce = Math.max(2 * env.tasks().processors(), 3);
+        List<Client> clients = new ArrayList<>();
+        for (int i = 0; i < atOnce + 2; i++) {
+            clients.add(new Client("c" + i, 1).grow(3 * MB));
+        }
+        assertThat(admitted).hasSize(atOnce);
+        clients.get(1).grow(3 * MB);
+        assertThat(admitted).as("a holder grows").hasSize(atOnce + 1).last().isEqualTo("c1");
+        clients.get(1).end();
+        assertThat(admitted).hasSize(atOnce + 2).last().isEqualTo("c" + atOnce);
+        pass(400);
+        assertThat(admitted).hasSize(atOnce + 3);
+    }
+
+    @Test
     void rolesTakeTurnsAndTheOldestTransactionOfARoleIsFirst() {
         Client first = new Client("first", 1).grow(100 * MB);
         Client old = new Client("old", 1);

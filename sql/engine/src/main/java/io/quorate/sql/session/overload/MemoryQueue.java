@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// 3. A holder that waits for a lock or its client, or that has long stopped growing, is *set
 ///    aside*. It keeps its memory but loses its claim, since it may be waiting for a transaction in
 ///    the queue.
+///
+/// The queue also paces new transactions. More of them than can use the processors would only take
+/// longer each, so that their rows survive garbage collections and fill the old generation.
 public final class MemoryQueue {
     /// How long a transaction keeps its claim between two requests of its client.
     private static final long IDLE_NANOS = 500_000_000L;
@@ -45,6 +48,14 @@ public final class MemoryQueue {
     private static final long STEADY_NANOS_MAX = 30_000_000_000L;
 
     private static final long CHECK_INTERVAL_NANOS = 100_000_000L;
+
+    /// How long a new holder counts as starting. A slower one must not keep others waiting.
+    private static final long STARTING_NANOS = 200_000_000L;
+
+    private static final int STARTING_PER_PROCESSOR = 2;
+
+    /// Starting holders may have such a part of the budget, however many they are.
+    private static final int STARTING_PARTS = 8;
 
     /// Growth is noted in such steps, which spares most rows a reading of the clock.
     private static final long PEAK_STEP_BYTES = 16 << 10;
@@ -97,6 +108,7 @@ public final class MemoryQueue {
         // Guarded by the queue.
         private long claimedBytes;
         private long idleNanos;
+        private long admittedNanos;
 
         Ticket(long role) {
             this.role = role;
@@ -284,6 +296,9 @@ public final class MemoryQueue {
     /// Returns the request to grant now, or null if all have to wait. A request is passed only if
     /// the running holders could not make room for it, so that it waits to become unlimited.
     private @Nullable Request next() {
+        if (isPacing()) {
+            return nextOfHolders();
+        }
         if (unlimited == null) {
             for (long role : unlimitedTurns) {
                 if (!requestsOf(role).isEmpty()) {
@@ -299,6 +314,35 @@ public final class MemoryQueue {
                 if (fits(request, pausedBytes)) {
                     return null;
                 }
+            }
+        }
+        return null;
+    }
+
+    /// Whether enough holders are starting to keep the processors busy.
+    private boolean isPacing() {
+        int startingMax = STARTING_PER_PROCESSOR * env.tasks().processors();
+        if (holders.size() < startingMax) {
+            return false;
+        }
+        long nowNanos = env.clock().nanos();
+        int count = 0;
+        long bytes = 0;
+        for (Ticket holder : holders) {
+            if (!holder.isIdle && !holder.isWaiting() && nowNanos - holder.admittedNanos < STARTING_NANOS) {
+                count++;
+                bytes += holder.claimedBytes;
+            }
+        }
+        return count >= startingMax && bytes > budgetBytes / STARTING_PARTS;
+    }
+
+    /// Returns a request of a holder that grows within the budget, or null.
+    private @Nullable Request nextOfHolders() {
+        for (Ticket holder : holders) {
+            Request request = holder.request;
+            if (request != null && fits(request, claimedBytes)) {
+                return request;
             }
         }
         return null;
@@ -323,7 +367,9 @@ public final class MemoryQueue {
                 unlimitedTurns.addLast(ticket.role);
             }
         }
-        holders.add(ticket);
+        if (holders.add(ticket)) {
+ ticket.admittedNanos = env.clock().nanos();
+ }
         setClaim(ticket, fits ? request.bytes() : 0);
         if (!fits) {
             unlimited = ticket;
