@@ -123,7 +123,8 @@ class Run:
                                latency.p99_millis, self.quiet_p99_millis, latency.max_millis, errors + latency.errors,
                                outcome.notes, outcome.missed)
         report.save(self.cluster.folder, name, result)
-        print(report.row(name, result), *report.misses(result, None), sep="\n", file=sys.stderr, flush=True)
+        missed, short = report.verdicts(name, result, None)
+        print(report.row(name, result), *missed, *short, sep="\n", file=sys.stderr, flush=True)
 
 
 def operate(folder: Path) -> bool:
@@ -138,9 +139,10 @@ def operate(folder: Path) -> bool:
     smaller = report.read(Path(os.environ["SMALLER"])) if "SMALLER" in os.environ else {}
     print(f"{GIGABYTES:g} GB of rows on each of three nodes, {PER_SECOND:g} statements a second, {os.cpu_count()} cores\n")
     print(report.table(results), end="\n\n")
-    misses = [f"Missed in {name}: {miss}" for name, result in results.items() for miss in report.misses(result, smaller.get(name))]
-    print("\n".join(misses or ["These steps meet their requirements."]))
-    return not misses
+    verdicts = [report.verdicts(name, result, smaller.get(name)) for name, result in results.items()]
+    lines = [line for missed, short in verdicts for line in missed + short]
+    print("\n".join(lines or ["These steps meet their requirements."]))
+    return not any(missed for missed, _ in verdicts)
 
 
 def main() -> bool:
