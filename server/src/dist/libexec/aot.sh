@@ -89,8 +89,7 @@ configure_aot() {
   if [ "$mode" = off ]; then return; fi
   [[ $mode =~ ^(auto|wait|(wait,)?(classes|profiles))$ ]] ||
     fail "QUORATE_AOT is '$mode'; set it to auto, wait, off, classes, profiles, wait,classes or wait,profiles."
-  # A node runs for long, and profiles make its warm code about 6 % slower.
-  if [[ $mode = *classes || ($1 = node && $mode != *profiles) ]]; then replay=(-XX:-AOTReplayTraining); fi
+  if [[ $mode = *classes ]]; then replay=(-XX:-AOTReplayTraining); fi
   # The JVM refuses to start with a cache and one of these options.
   if [[ $options =~ $own_archive ]] || ! type cat cksum find mkdir >/dev/null 2>&1; then return; fi
 

@@ -164,11 +164,11 @@ final class AotLauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "auto, start, true", "auto, lab, true", "wait, status, true", "auto, node, false",
-        "profiles, node, true", "'wait,profiles', node, true", "classes, start, false",
+        "auto, start, true", "auto, lab, true", "wait, status, true", "auto, node, true",
+        "profiles, node, true", "'wait,profiles', node, true", "classes, node, false",
                 "'wait,classes', demo, false"
     })
-    void onlyANodeLeavesTheProfilesOutByDefault(String mode, String subcommand, boolean replays)
+    void everyCommandReplaysTheProfilesByDefault(String mode, String subcommand, boolean replays)
             throws IOException {
         Subprocess.run(0, command(home.resolve("libexec/train-aot").toString()));
         environment.put("QUORATE_AOT", mode);
