@@ -92,9 +92,13 @@ public record KeptHints(DdlSession session) {
         List<String> hints = new ArrayList<>(before);
         for (Option option : options) {
             if (isKept.test(option.name())) {
-                hints.removeIf(each -> each.startsWith(option.name() + "="));
                 String value = option.value() == null ? "true" : option.text();
-                if (!resets && isValid(option.name(), value.strip().toLowerCase(Locale.ROOT))) {
+                boolean sets =
+                        !resets && isValid(option.name(), value.strip().toLowerCase(Locale.ROOT));
+                if (resets || sets) {
+                    hints.removeIf(each -> each.startsWith(option.name() + "="));
+                }
+                if (sets) {
                     hints.add(option.name() + "=" + value);
                 }
             }
