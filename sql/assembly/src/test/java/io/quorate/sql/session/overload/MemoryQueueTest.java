@@ -20,6 +20,9 @@ import org.junit.jupiter.api.Test;
 class MemoryQueueTest {
     private static final long MB = 1 << 20;
 
+    /// Long enough for a few paced transactions to begin.
+    private static final long PACING_MILLIS = 1_000;
+
     private final SimWorld world = new SimWorld(1);
     private final Env env = world.env();
     private final MemoryPool total = new MemoryPool("total memory", 384 * MB, null);
@@ -99,6 +102,27 @@ class MemoryQueueTest {
     }
 
     @Test
+    void rolesTakeTurnsWhileNewTransactionsArePaced() {
+        List<Client> busy = new ArrayList<>();
+        for (int i = 0; i < 2 * env.tasks().processors() + 8; i++) {
+            busy.add(new Client("a" + i, 1).grow(3 * MB));
+        }
+        new Client("b", 2).grow(3 * MB);
+        assertThat(admitted).doesNotContain("b");
+        busy.get(0).end();
+        busy.get(1).end();
+        assertThat(admitted).contains("b");
+    }
+
+    @Test
+    void aForwardedStatementThatGrowsIsNotPacedUnlessOthersWait() {
+        for (int i = 0; i < Math.max(2 * env.tasks().processors(), 3); i++) {
+            new Client("a" + i, 1).grow(3 * MB);
+        }
+        assertThat(queue.tryAcquire(new MemoryQueue.Ticket(1), 3 * MB, 0)).isTrue();
+    }
+
+    @Test
     void rolesTakeTurnsAndTheOldestTransactionOfARoleIsFirst() {
         Client first = new Client("first", 1).grow(100 * MB);
         Client old = new Client("old", 1);
@@ -134,6 +158,7 @@ class MemoryQueueTest {
         for (int i = 0; i < 5; i++) {
             clients.add(new Client("c" + i, 1).grow(8 * MB));
         }
+        pass(PACING_MILLIS);
         admitted.clear();
         clients.forEach(client -> client.grow(60 * MB));
         for (int i = 0; i < clients.size(); i++) {
@@ -194,6 +219,7 @@ class MemoryQueueTest {
             next.claim.expect(key, null);
             runs.add(next.run(claim -> claim.beginStatement(false)));
         }
+        pass(PACING_MILLIS);
         assertThat(admitted).containsExactly("large", "r0", "r1", "r2");
         runs.getFirst().end();
         assertThat(admitted).endsWith("r3");

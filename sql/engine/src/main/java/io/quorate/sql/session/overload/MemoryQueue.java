@@ -215,6 +215,10 @@ public final class MemoryQueue {
     /// As [#acquire], but returns false instead of waiting.
     synchronized boolean tryAcquire(Ticket ticket, long bytes, long transactionNanos) {
         Request request = enqueue(ticket, bytes, transactionNanos);
+        // Its statement has begun, so pacing alone is no reason to discard that work.
+        if (!request.granted().isDone() && waitingCount() == 1 && fits(request, claimedBytes)) {
+            grant(request);
+        }
         withdraw(request);
         if (!request.granted().isDone()) {
             refusals.increment();
@@ -301,8 +305,9 @@ public final class MemoryQueue {
         }
         if (unlimited == null) {
             for (long role : unlimitedTurns) {
-                if (!requestsOf(role).isEmpty()) {
-                    return requestsOf(role).first();
+                NavigableSet<Request> ofRole = requestsOf(role);
+                if (!ofRole.isEmpty() && !fits(ofRole.first(), claimedBytes)) {
+                    return ofRole.first();
                 }
             }
         }
@@ -329,7 +334,9 @@ public final class MemoryQueue {
         int count = 0;
         long bytes = 0;
         for (Ticket holder : holders) {
-            if (!holder.isIdle && !holder.isWaiting() && nowNanos - holder.admittedNanos < STARTING_NANOS) {
+            if (!holder.isIdle
+                    && !holder.isWaiting()
+                    && nowNanos - holder.admittedNanos < STARTING_NANOS) {
                 count++;
                 bytes += holder.claimedBytes;
             }
@@ -368,8 +375,8 @@ public final class MemoryQueue {
             }
         }
         if (holders.add(ticket)) {
- ticket.admittedNanos = env.clock().nanos();
- }
+            ticket.admittedNanos = env.clock().nanos();
+        }
         setClaim(ticket, fits ? request.bytes() : 0);
         if (!fits) {
             unlimited = ticket;
