@@ -22,7 +22,7 @@ class ObjectFormatTest {
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 701008660",
-        "TABLE, 1362258435",
+        "TABLE, 1182148974",
         "SEQUENCE, 3741695771",
         "VIEW, 799788100",
         "ROUTINE, 2374493605",

@@ -65,7 +65,7 @@ class NodesSimTest extends SqlOnNodes {
         assertThat(sql(1, "CREATE TEMP TABLE v (id INT) WITH (replicas = 4)")).startsWith("0A000");
         run(1, "BEGIN", "ALTER TABLE u SET (replicas = 5)", "ROLLBACK");
         assertThat(sql(2, "SELECT reloptions::text FROM pg_class WHERE relname = 'u'"))
-                .isEqualTo("{replicas=4}");
+                .isEqualTo("{fillfactor=70,replicas=4}");
         run(1, "ALTER TABLE u RESET (replicas)");
         await("three voters", () -> voters().equals(List.of(3, 3)));
     }
