@@ -1,5 +1,6 @@
 package io.quorate.sql.lock;
 
+import io.quorate.sql.lock.host.TermStart;
 import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -56,6 +57,7 @@ public final class ClusterLocks {
     private final TimestampOracle oracle;
     private final WaitGraph waitGraph;
     private final LockAuthority authority;
+    private final TermStart termStart = new TermStart();
     private final Part tables;
     private final Part advisory;
     private final ClusterIds ids;
@@ -90,7 +92,7 @@ public final class ClusterLocks {
 
     private Part newPart(LockSpace space) {
         return new Part(
-                new LockHost(space, env, authority, this::tell),
+                new LockHost(space, env, authority, termStart, this::tell),
                 new LockClient(env, space, this::report));
     }
 

@@ -27,6 +27,7 @@ public final class LockHost {
     private final LockSpace space;
     private final Env env;
     private final LockAuthority authority;
+    private final TermStart termStart;
     private final BiConsumer<NodeId, LockNews> tell;
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean isRemoving = new AtomicBoolean();
@@ -42,10 +43,11 @@ public final class LockHost {
 
     /// @param tell sends news to a node, without waiting
     public LockHost(
-            LockSpace space, Env env, LockAuthority authority, BiConsumer<NodeId, LockNews> tell) {
+            LockSpace space, Env env, LockAuthority authority, TermStart termStart, BiConsumer<NodeId, LockNews> tell) {
         this.space = space;
         this.env = env;
         this.authority = authority;
+        this.termStart = termStart;
         this.tell = tell;
     }
 
@@ -168,7 +170,8 @@ public final class LockHost {
         lock.lock();
         try {
             if (inherited != null && (table == null || table.term() < reading.term())) {
-                table = new LockTable(space, reading.term(), inherited, now(reading));
+                LockTable.Now start = termStart.of(reading.term(), now(reading));
+                table = new LockTable(space, reading.term(), inherited, start);
             }
             return table != null && table.term() == reading.term() ? table : null;
         } finally {

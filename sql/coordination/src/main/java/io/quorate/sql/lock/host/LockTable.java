@@ -72,7 +72,8 @@ final class LockTable {
     /// @param slackNanos how much longer a live node may be silent, since its report can wait for a slow write
     record Now(Timestamp time, long nanos, long slackNanos) {}
 
-    /// @param inherited the leases of earlier terms; none was renewed after `now`
+    /// @param inherited the leases of earlier terms
+    /// @param now any moment of this term, so that none of those leases was renewed later
     LockTable(LockSpace space, long term, List<Lease> inherited, Now now) {
         this.space = space;
         this.term = term;

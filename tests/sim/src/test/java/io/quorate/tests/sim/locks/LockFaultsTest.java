@@ -102,6 +102,16 @@ class LockFaultsTest {
     }
 
     @Test
+    void theLeaseOfADeadHostRunsOutWhileNobodyUsesAdvisoryLocks() {
+        database.connect(host).run("SELECT pg_advisory_lock(1)");
+        database.machine(host).kill();
+        database.world.runFor(Duration.ofSeconds(30));
+        other.send("SELECT pg_advisory_lock(2)");
+        assertThat(other.endsWithin(Duration.ofSeconds(2))).isTrue();
+        assertThat(other.answer()).isEmpty();
+    }
+
+    @Test
     void aRestartedNodeDoesNotInheritItsLocks() {
         holder.run("SELECT pg_advisory_lock(1); BEGIN; LOCK t");
         database.machine(first).kill();
