@@ -41,6 +41,10 @@ final class LostNodeRun {
                         // Everything is known and compiled, so the time is that of the query.
                         StagesTables.ask(sql, StagesTables.queryOfSums());
                     });
+            // An undisturbed run gives the time within which a loss meets the query.
+            long startNanos = world.nowNanos();
+            world.run(gateway.env(), () -> StagesTables.ask(sql, StagesTables.queryOfSums()));
+            long queryNanos = world.nowNanos() - startNanos;
             long tasksBefore = StagesTables.metric(gateway, "tasks");
             long attemptsBefore = StagesTables.metric(gateway, "attempts");
             SimRandom random = world.random("loss");
@@ -51,7 +55,7 @@ final class LostNodeRun {
                     StagesTables.metric(gateway, "outputs")
                             + StagesTables.metric(cluster.node(spared), "outputs");
             world.after(
-                    Duration.ofNanos(random.between(1, 100_000_000)),
+                    Duration.ofNanos(random.between(1, queryNanos)),
                     () -> world.machine(lost).kill());
             List<String> answer =
                     world.call(
