@@ -148,6 +148,11 @@ final class AlterTableTest {
             Pattern.compile(
                     "^(?=.*ADD (.) int GENERATED ALWAYS AS IDENTITY).*ALTER \\1 (RESTART|SET GENERATED)");
 
+    /// PostgreSQL 15 leaves a child's ordinary column under its parent's new generated one. The manual lists this refusal.
+    private static final Pattern REFUSED =
+            Pattern.compile(
+                    "ADD (.) int GENERATED ALWAYS AS \\(.*column \"\\1\" in child table must be a generated column");
+
     private static final String DESCRIBE =
             """
             SELECT relname, attname, rank() OVER (PARTITION BY relname ORDER BY attnum), atttypid, attnotnull,
@@ -205,7 +210,7 @@ final class AlterTableTest {
                         "%s: %s (-Dquorate.first=%d)"
                                 .formatted(shape.schema(), shrink(table, tried, servers), seed));
             }
-            kept = isError(outcome.expected()) ? kept : tried;
+            kept = isError(outcome.expected()) || outcome.isRefused() ? kept : tried;
         }
         return Optional.empty();
     }
@@ -241,9 +246,16 @@ final class AlterTableTest {
                         ? actual.getFirst().startsWith("ERROR XX")
                         : !ACCEPTED.matcher(statement + expected.getFirst()).find();
             }
+            if (isRefused()) {
+                return false;
+            }
             return IGNORED_OPTIONS.matcher(statement).find()
                     ? isError(actual)
                     : !expected.equals(actual);
+        }
+
+        boolean isRefused() {
+            return REFUSED.matcher(statement + actual.getFirst()).find();
         }
 
         @Override
