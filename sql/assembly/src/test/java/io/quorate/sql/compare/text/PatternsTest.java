@@ -59,11 +59,19 @@ class PatternsTest {
                 && failure.message().matches(".*(brackets \\[] not balanced|character range)");
     }
 
+    /// After a subscript has failed in a filter, PostgreSQL computes `last` in the further subscripts
+    /// of the outer array from the size of the inner one.
+    private static boolean losesLast(String call, Answer answer) {
+        return answer instanceof Answer.Failure failure
+                && failure.message().equals("jsonpath array subscript is out of bounds")
+                && call.matches("(?s).*'strict .*,[^\\]']*last[^']*\\?[^']*\\[.*");
+    }
+
     private void compare(String call, Answer expected, Answer.Source quorate) {
         Answer actual = quorate.ask("SELECT " + call);
         // A pattern with two errors may be refused for either.
         boolean areBothInvalid = isInvalidBracket(expected) && isInvalidBracket(actual);
-        if (!actual.equals(expected) && !areBothInvalid) {
+        if (!actual.equals(expected) && !areBothInvalid && !losesLast(call, expected)) {
             differences.add("%s\n  expected %s\n  actual %s".formatted(call, expected, actual));
         }
     }
