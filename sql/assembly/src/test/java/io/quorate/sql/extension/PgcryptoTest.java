@@ -86,9 +86,11 @@ final class PgcryptoTest {
             String tooLarge =
                     value(
                             postgres,
-                            "pgp_sym_encrypt(repeat('a', 34000000), 'k', 'compress-algo=2')");
-            assertThat(quorate.ask("SELECT pgp_sym_decrypt('" + tooLarge + "', 'k')"))
-                    .isEqualTo(new Answer.Failure("54000", "requested length too large"));
+                            "pgp_sym_encrypt(repeat('a', 270000000), 'k', 'compress-algo=2')");
+            // The heap decides whether the memory ends before the limit of a value.
+            assertThat(quorate.ask("SELECT length(pgp_sym_decrypt('" + tooLarge + "', 'k'))"))
+                    .asString()
+                    .matches("ERROR (54000: requested length too large|53200: out of memory for a row or value).*");
         }
     }
 
