@@ -128,12 +128,19 @@ final class ScriptCluster implements AutoCloseable {
             return answer;
         }
         List<String> lines = List.of(answer.split("\n", -1));
-        if (printsPlan(step)) {
+        if (printsPlan(step) || scalesPagesOfLongValues(step)) {
             lines = lines.stream().filter(line -> line.startsWith("ERROR")).toList();
         } else if (!ORDER_BY.matcher(step.sql()).find()) {
             lines = lines.stream().sorted().toList();
         }
         return String.join("\n", lines);
+    }
+
+    /// Returns whether a step meets a known difference: `relpages` counts a long value before
+    /// compression, and `pg_relation_size` as it is stored. Under `split`, all texts are long values.
+    private boolean scalesPagesOfLongValues(Step step) {
+        return topology == Topology.SPLIT
+                && step.sql().contains("reltuples / relpages * (pg_relation_size");
     }
 
     /// Returns a script's answers, after it has checked what the script leaves behind.
