@@ -2,6 +2,7 @@ package io.quorate.tests.sqllogic.stateful;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.LongTier;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
@@ -38,9 +39,20 @@ final class StatefulTest {
     @Test
     void onARestlessCluster() throws IOException, InterruptedException {
         try (PostgresServer postgres = startPostgres();
-                RestlessCluster cluster = new RestlessCluster(data, Seeds.single(1))) {
+                RestlessCluster cluster = RestlessCluster.withoutForwarding(data, Seeds.single(1))) {
             run(postgres, cluster, Seeds.of(1, 20));
             cluster.assertDisturbed();
+        }
+    }
+
+    /// Forwarded statements bypass the disturbances, so a seed may meet none.
+    @Test
+    @LongTier
+    void throughAForwardingGateway() throws IOException, InterruptedException {
+        try (PostgresServer postgres = startPostgres();
+                RestlessCluster cluster = new RestlessCluster(data, Seeds.single(1))) {
+            run(postgres, cluster, Seeds.of(1, 20));
+            assertThat(cluster.onGateway("quorate_sql_forwarded_total")).isPositive();
         }
     }
 
