@@ -115,6 +115,22 @@ class MemoryQueueTest {
     }
 
     @Test
+    void theGrowthOfAHolderCostsItsRoleNoTurnWhileOthersArePaced() {
+        Client growing = new Client("growing", 2).grow(MB);
+        pass(PACING_MILLIS);
+        List<Client> busy = new ArrayList<>();
+        for (int i = 0; i < 2 * env.tasks().processors() + 8; i++) {
+            busy.add(new Client("a" + i, 1).grow(3 * MB));
+        }
+        new Client("b", 2).grow(3 * MB);
+        busy.get(0).end();
+        assertThat(admitted).doesNotContain("b");
+        growing.grow(2 * MB);
+        busy.get(1).end();
+        assertThat(admitted).contains("b");
+    }
+
+    @Test
     void aForwardedStatementThatGrowsIsNotPacedUnlessOthersWait() {
         for (int i = 0; i < Math.max(2 * env.tasks().processors(), 3); i++) {
             new Client("a" + i, 1).grow(3 * MB);

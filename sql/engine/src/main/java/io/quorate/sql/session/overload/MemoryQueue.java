@@ -363,12 +363,14 @@ public final class MemoryQueue {
     private void grant(Request request) {
         Ticket ticket = request.ticket();
         boolean fits = fits(request, claimedBytes);
+        // While pacing, the turns are for new transactions, which a holder's growth does not pass.
+        boolean keepsTurn = holders.contains(ticket) && isPacing();
         dequeue(request);
         NavigableSet<Request> others = requestsOf(ticket.role);
         if (others.isEmpty()) {
             waiting.remove(ticket.role);
             unlimitedTurns.remove(ticket.role);
-        } else {
+        } else if (!keepsTurn) {
             waiting.putLast(ticket.role, others);
             if (!fits) {
                 unlimitedTurns.addLast(ticket.role);
