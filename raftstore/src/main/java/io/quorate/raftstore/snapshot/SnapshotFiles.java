@@ -1,5 +1,6 @@
 package io.quorate.raftstore.snapshot;
 
+import io.quorate.raftstore.api.StateMachine;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.CorruptBytes;
@@ -81,6 +82,26 @@ public final class SnapshotFiles {
         } catch (IOException e) {
             throw failed(path, e);
         }
+    }
+
+    /// Installs a snapshot whose end the log has not noted, unless the state machine shows that it ended.
+    /// Throws as [#whole].
+    public void finishInstall(Key key, StateMachine machine) {
+        // Going back would undo later splits and merges.
+        boolean isPast = machine.appliedIndex() > key.index();
+        // The file is deleted only after the note is durable, so here the log has lost its tail.
+        boolean isNoteLost = machine.appliedIndex() == key.index() && !disk.exists(path(key, WHOLE));
+        if (isPast || isNoteLost) {
+            return;
+        }
+        try (SnapshotSource snapshot = whole(key)) {
+            machine.install(snapshot);
+        }
+        Check.that(
+                machine.appliedIndex() == key.index(),
+                "a machine holds the snapshot at %d, not %d",
+                key.index(),
+                machine.appliedIndex());
     }
 
     /// Whether a snapshot has arrived whole since the node started, and has not been withdrawn.
