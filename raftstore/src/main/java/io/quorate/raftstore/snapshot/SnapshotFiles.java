@@ -1,6 +1,5 @@
 package io.quorate.raftstore.snapshot;
 
-import io.quorate.raftstore.api.StateMachine;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.CorruptBytes;
@@ -11,6 +10,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.SnapshotSource;
+import io.quorate.raftstore.api.StateMachine;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.io.IOException;
 import java.util.List;
@@ -90,7 +90,8 @@ public final class SnapshotFiles {
         // Going back would undo later splits and merges.
         boolean isPast = machine.appliedIndex() > key.index();
         // The file is deleted only after the note is durable, so here the log has lost its tail.
-        boolean isNoteLost = machine.appliedIndex() == key.index() && !disk.exists(path(key, WHOLE));
+        boolean isNoteLost =
+                machine.appliedIndex() == key.index() && !disk.exists(path(key, WHOLE));
         if (isPast || isNoteLost) {
             return;
         }

@@ -49,7 +49,8 @@ public final class StoredLog implements Closeable {
     /// Installs the snapshot of an [#unfinished] group, unless its state is past that.
     public void finishInstall(GroupId group, StateMachine machine) {
         GroupLog entries = of(group);
-        snapshots.finishInstall(new Key(group, entries.installingIndex(), entries.compactedTerm()), machine);
+        snapshots.finishInstall(
+                new Key(group, entries.installingIndex(), entries.compactedTerm()), machine);
     }
 
     /// Whether the log and a state that ends with this entry together hold all that the replica had made durable.

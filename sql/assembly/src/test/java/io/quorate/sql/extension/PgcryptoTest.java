@@ -90,7 +90,8 @@ final class PgcryptoTest {
             // The heap decides whether the memory ends before the limit of a value.
             assertThat(quorate.ask("SELECT length(pgp_sym_decrypt('" + tooLarge + "', 'k'))"))
                     .asString()
-                    .matches("ERROR (54000: requested length too large|53200: out of memory for a row or value).*");
+                    .matches(
+                            "ERROR (54000: requested length too large|53200: out of memory for a row or value).*");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.quorate.sql.lock;
 
-import io.quorate.sql.lock.host.TermStart;
 import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -9,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.sql.lock.host.LockHost;
 import io.quorate.sql.lock.host.SingleNodeAuthority;
+import io.quorate.sql.lock.host.TermStart;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.node.LockClient;

@@ -71,7 +71,9 @@ class PatternsTest {
         Answer actual = quorate.ask("SELECT " + call);
         // A pattern with two errors may be refused for either.
         boolean areBothInvalid = isInvalidBracket(expected) && isInvalidBracket(actual);
-        if (!actual.equals(expected) && !areBothInvalid && !(losesLast(call, expected) && actual instanceof Answer.Rows)) {
+        if (!actual.equals(expected)
+                && !areBothInvalid
+                && !(losesLast(call, expected) && actual instanceof Answer.Rows)) {
             differences.add("%s\n  expected %s\n  actual %s".formatted(call, expected, actual));
         }
     }

@@ -43,7 +43,11 @@ public final class LockHost {
 
     /// @param tell sends news to a node, without waiting
     public LockHost(
-            LockSpace space, Env env, LockAuthority authority, TermStart termStart, BiConsumer<NodeId, LockNews> tell) {
+            LockSpace space,
+            Env env,
+            LockAuthority authority,
+            TermStart termStart,
+            BiConsumer<NodeId, LockNews> tell) {
         this.space = space;
         this.env = env;
         this.authority = authority;

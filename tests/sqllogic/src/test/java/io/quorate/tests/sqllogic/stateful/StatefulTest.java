@@ -2,8 +2,8 @@ package io.quorate.tests.sqllogic.stateful;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.testing.LongTier;
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.LongTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tests.sqllogic.cluster.Database;
@@ -39,7 +39,8 @@ final class StatefulTest {
     @Test
     void onARestlessCluster() throws IOException, InterruptedException {
         try (PostgresServer postgres = startPostgres();
-                RestlessCluster cluster = RestlessCluster.withoutForwarding(data, Seeds.single(1))) {
+                RestlessCluster cluster =
+                        RestlessCluster.withoutForwarding(data, Seeds.single(1))) {
             run(postgres, cluster, Seeds.of(1, 20));
             cluster.assertDisturbed();
         }
