@@ -1,10 +1,12 @@
 package io.quorate.raftstore.driver;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.raft.Raft;
@@ -126,7 +128,18 @@ public record Opening(
             return null;
         }
         Key key = new Key(group, index, log.compactedTerm());
-        files.finishInstall(key, stateMachine);
+        if (stateMachine.appliedIndex() > index) {
+            // Only the note of its end is missing. Going back would undo later splits and merges.
+            return key;
+        }
+        try (SnapshotSource snapshot = files.whole(key)) {
+            stateMachine.install(snapshot);
+        }
+        Check.that(
+                stateMachine.appliedIndex() == index,
+                "a machine holds the snapshot at %d, not %d",
+                index,
+                stateMachine.appliedIndex());
         return key;
     }
 

@@ -10,7 +10,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.SnapshotSource;
-import io.quorate.raftstore.api.StateMachine;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.io.IOException;
 import java.util.List;
@@ -82,27 +81,6 @@ public final class SnapshotFiles {
         } catch (IOException e) {
             throw failed(path, e);
         }
-    }
-
-    /// Installs a snapshot whose end the log has not noted, unless the state machine shows that it ended.
-    /// Throws as [#whole].
-    public void finishInstall(Key key, StateMachine machine) {
-        // Going back would undo later splits and merges.
-        boolean isPast = machine.appliedIndex() > key.index();
-        // The file is deleted only after the note is durable, so here the log has lost its tail.
-        boolean isNoteLost =
-                machine.appliedIndex() == key.index() && !disk.exists(path(key, WHOLE));
-        if (isPast || isNoteLost) {
-            return;
-        }
-        try (SnapshotSource snapshot = whole(key)) {
-            machine.install(snapshot);
-        }
-        Check.that(
-                machine.appliedIndex() == key.index(),
-                "a machine holds the snapshot at %d, not %d",
-                key.index(),
-                machine.appliedIndex());
     }
 
     /// Whether a snapshot has arrived whole since the node started, and has not been withdrawn.

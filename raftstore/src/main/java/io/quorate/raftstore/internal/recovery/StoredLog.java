@@ -5,6 +5,7 @@ import io.quorate.common.env.Env;
 import io.quorate.raftstore.api.CommittedEntry;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.raftstore.log.EntryCache;
 import io.quorate.raftstore.log.GroupLog;
@@ -49,8 +50,13 @@ public final class StoredLog implements Closeable {
     /// Installs the snapshot of an [#unfinished] group, unless its state is past that.
     public void finishInstall(GroupId group, StateMachine machine) {
         GroupLog entries = of(group);
-        snapshots.finishInstall(
-                new Key(group, entries.installingIndex(), entries.compactedTerm()), machine);
+        if (machine.appliedIndex() <= entries.installingIndex()) {
+            try (SnapshotSource snapshot =
+                    snapshots.whole(
+                            new Key(group, entries.installingIndex(), entries.compactedTerm()))) {
+                machine.install(snapshot);
+            }
+        }
     }
 
     /// Whether the log and a state that ends with this entry together hold all that the replica had made durable.
