@@ -364,7 +364,7 @@ public final class MemoryQueue {
         Ticket ticket = request.ticket();
         boolean fits = fits(request, claimedBytes);
         // While pacing, the turns are for new transactions, which a holder's growth does not pass.
-        boolean keepsTurn = holders.contains(ticket) && isPacing();
+        boolean keepsTurn = fits && holders.contains(ticket) && isPacing();
         dequeue(request);
         NavigableSet<Request> others = requestsOf(ticket.role);
         if (others.isEmpty()) {
