@@ -128,8 +128,11 @@ final class ScriptCluster implements AutoCloseable {
             return answer;
         }
         List<String> lines = List.of(answer.split("\n", -1));
-        if (printsPlan(step) || scalesPagesOfLongValues(step)) {
+        if (printsPlan(step)) {
             lines = lines.stream().filter(line -> line.startsWith("ERROR")).toList();
+        } else if (scalesPagesOfLongValues(step)) {
+            // Only these two tables of the script have texts in their rows.
+            lines = lines.stream().filter(line -> !line.matches("(keyless|wide)\\|[tf]")).toList();
         } else if (!ORDER_BY.matcher(step.sql()).find()) {
             lines = lines.stream().sorted().toList();
         }
