@@ -14,9 +14,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Each check in the guide's section on programs of 0.5.0 finds its case, and the remedy works.
+/// Each check in the upgrade reference's section on programs of 0.5.0 finds its case, and the remedy works.
 final class UpgradeGuideTest {
-    private static final Path GUIDE = Path.of("../../docs/guides/upgrading.md");
+    private static final Path GUIDE = Path.of("../../docs/reference/operations/upgrading.md");
 
     private final LoneNode node = new LoneNode();
     private final Session session = open(QuorateSql.DATABASE);
@@ -136,7 +136,7 @@ final class UpgradeGuideTest {
         return answer;
     }
 
-    /// Returns the first SQL block under a heading of the guide.
+    /// Returns the first SQL block under a heading of the reference.
     private static String checkOf(String heading) throws IOException {
         String guide = Files.readString(GUIDE);
         assertThat(guide).contains("### " + heading);
