@@ -841,7 +841,8 @@ public final class Replica implements Comparable<Replica> {
                     case Installing installing -> key.equals(installing.snapshot);
                     case Leaving leaving -> leaving.step() == Step.AWAITING_INSTALL;
                 };
-        if (isInUse || install.to() != raft.id()) {
+        // A restart needs the file until the end of its installation is durable.
+        if (isInUse || key.index() == log.installingIndex() || install.to() != raft.id()) {
             return;
         }
         if (state instanceof Running && offered == null && hasHandedOnCommitted()) {

@@ -90,13 +90,13 @@ final class LogRecovery {
                     loss.records().last());
         }
         Quarantine quarantine = damage.end(ledger.groups());
-        groups.replaceAll((id, group) -> quarantine.contains(id) ? emptied(group) : group);
+        groups.replaceAll((id, group) -> quarantine.contains(id) ? emptied(group, ledger, source) : group);
         return new Recovered(
                 segments, groups, ledger, nextLsn, previous, current, quarantine, news);
     }
 
     /// Nothing that a group in quarantine had counts any more, but what it is known to have promised.
-    private GroupLog emptied(GroupLog group) {
+    static GroupLog emptied(GroupLog group, Ledger ledger, GroupLog.Segments source) {
         ledger.quarantine(group.group());
         GroupLog empty = new GroupLog(group.group(), source);
         empty.recovered(group.hardState());

@@ -40,6 +40,10 @@ final class Quarantine {
         return groups.contains(group);
     }
 
+    void add(GroupId group) {
+        groups.add(group);
+    }
+
     /// Takes in a group of which every trace may be lost. Answers whether that is so.
     boolean takeInStranger(GroupId group) {
         return strangers && !known.contains(group) && groups.add(group);

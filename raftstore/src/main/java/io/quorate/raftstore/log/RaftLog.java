@@ -1,5 +1,6 @@
 package io.quorate.raftstore.log;
 
+import java.util.function.Predicate;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
@@ -252,6 +253,21 @@ public final class RaftLog implements Closeable {
                 .filter(group -> group.installingIndex() != 0)
                 .map(GroupLog::group)
                 .toList();
+    }
+
+    /// Marks each [unfinished][#unfinished] group whose snapshot file is gone as [damaged][#isDamaged]. The file is deleted only
+    /// after the end of the installation is synced, so the log has lost that record. Call this before any group is opened.
+    public void quarantineUnfinished(Predicate<GroupLog> hasSnapshot) {
+        int before = quarantine.size();
+        for (GroupLog group : recovered.values()) {
+            if (group.installingIndex() != 0 && !hasSnapshot.test(group)) {
+                quarantine.add(group.group());
+                recovered.put(group.group(), LogRecovery.emptied(group, ledger, new Reader()));
+            }
+        }
+        if (quarantine.size() > before) {
+            noteDamage();
+        }
     }
 
     /// Makes a batch durable as one record. Returns after the sync; if that fails, the node halts.

@@ -1,5 +1,6 @@
 package io.quorate.raftstore.snapshot;
 
+import io.quorate.raftstore.log.GroupLog;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.CorruptBytes;
@@ -81,6 +82,12 @@ public final class SnapshotFiles {
         } catch (IOException e) {
             throw failed(path, e);
         }
+    }
+
+    /// Whether the snapshot that a group's log was installing still has its file.
+    public boolean hasFileOf(GroupLog group) {
+        Key key = new Key(group.group(), group.installingIndex(), group.compactedTerm());
+        return disk.exists(path(key, WHOLE));
     }
 
     /// Whether a snapshot has arrived whole since the node started, and has not been withdrawn.

@@ -38,6 +38,7 @@ public final class StoredLog implements Closeable {
     public StoredLog(Env env, long clusterId) {
         log = RaftLog.open(env, LogConfig.standard(clusterId));
         snapshots = new SnapshotFiles(env.disk());
+        log.quarantineUnfinished(snapshots::hasFileOf);
         unfinished = log.unfinished();
         anyMembers = Membership.ofVoters(List.of(env.node()));
     }
