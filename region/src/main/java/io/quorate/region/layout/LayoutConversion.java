@@ -34,7 +34,7 @@ final class LayoutConversion {
     private static final int STEP_BYTES_MAX = 2 << 20;
 
     /// The old copy of this many bytes is compacted away before the next ones are converted.
-    private static final long PORTION_BYTES = 64 << 20;
+    private static final long PORTION_BYTES = 40 << 20;
 
     private final StorageEngine stored;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConversionSpaceTest {
     private static final int DATA_BYTES = Tier.isLong() ? 640 << 20 : 8 << 20;
     private static final int FILES = 20;
-    private static final int PORTIONS = 10;
+    private static final int PORTIONS = Tier.isLong() ? 16 : 10;
 
     /// A compaction rewrites the files around a portion, of 32 MiB each.
     private static final long COMPACTION_BYTES_MAX = 256 << 20;
