@@ -1,5 +1,7 @@
 package io.quorate.sql.sequence;
 
+import java.util.function.LongSupplier;
+
 /// Detects a remote owner that keeps answering far more slowly than the stored counter can be read. It is then on a slow node or
 /// behind a slow link, and its caller should take the sequence over. Races between threads only shift that decision.
 final class OwnerLatency {
@@ -9,28 +11,38 @@ final class OwnerLatency {
     /// Answers must stay slow for this long. One slow write of the counter is no reason to move.
     private static final long STREAK_NANOS = 1_000_000_000L;
 
-    private final long slowNanos;
     private volatile long streakStartNanos;
+    private volatile long fastestNanos;
     private volatile boolean isInStreak;
+    private volatile boolean isStreakLong;
     private volatile boolean isSlow;
 
-    /// @param readNanos how long this node took to read the counter
-    OwnerLatency(long readNanos) {
-        slowNanos = Math.max(SLOW_NANOS_MIN, SLOW_FACTOR * readNanos);
-    }
-
     void answered(long askedNanos, long nowNanos) {
-        if (nowNanos - askedNanos < slowNanos) {
+        long tookNanos = nowNanos - askedNanos;
+        if (tookNanos < SLOW_NANOS_MIN) {
             isInStreak = false;
         } else if (!isInStreak) {
             streakStartNanos = nowNanos;
+            fastestNanos = tookNanos;
             isInStreak = true;
-        } else if (askedNanos - streakStartNanos >= STREAK_NANOS) {
-            isSlow = true;
+        } else {
+            fastestNanos = Math.min(fastestNanos, tookNanos);
+            isStreakLong = askedNanos - streakStartNanos >= STREAK_NANOS;
         }
     }
 
-    boolean isSlow() {
+    /// Compares each long streak with a new read. An earlier read may itself have waited for the slow node, as a region's leader.
+    ///
+    /// @param timedRead reads the counter, and returns how many nanoseconds that took
+    boolean isSlow(LongSupplier timedRead) {
+        if (isStreakLong && !isSlow) {
+            long answerNanos = fastestNanos;
+            isStreakLong = false;
+            isInStreak = false;
+            if (answerNanos >= SLOW_FACTOR * timedRead.getAsLong()) {
+                isSlow = true;
+            }
+        }
         return isSlow;
     }
 }

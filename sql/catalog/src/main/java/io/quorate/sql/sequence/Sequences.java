@@ -1,5 +1,6 @@
 package io.quorate.sql.sequence;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -44,9 +45,12 @@ public final class Sequences {
 
         private @Nullable Allocator allocator; // guarded by mutex
         private volatile Counter.@Nullable Owner remote;
-        private volatile OwnerLatency latency = new OwnerLatency(0);
+        private volatile OwnerLatency latency = new OwnerLatency();
         private volatile RoutineStreak streak = new RoutineStreak();
         private volatile long usedNanos;
+
+        /// The callers that wait for a remote owner. Evicting their slot would discard its latency.
+        private final AtomicInteger callers = new AtomicInteger();
     }
 
     public Sequences(Env env, NodeTransactions transactions) {
@@ -176,17 +180,7 @@ public final class Sequences {
             Slot known = slotOf(sequence.counter());
             known.usedNanos = env.clock().nanos();
             Counter.Owner asked = known.remote;
-            ValueRange values = null;
-            if (asked != null) {
-                OwnerLatency latency = known.latency;
-                long askedNanos = env.clock().nanos();
-                boolean takesOver = latency.isSlow() || known.streak.isLong();
-                values = ask(asked, sequence, takesOver ? Demand.RELEASE : demand);
-                latency.answered(askedNanos, env.clock().nanos());
-                if (values != null) {
-                    known.streak.answered(demand, Progression.of(sequence), values);
-                }
-            }
+            ValueRange values = asked == null ? null : askRemote(known, asked, sequence, demand);
             if (values == null) {
                 values =
                         locked(
@@ -202,6 +196,32 @@ public final class Sequences {
             }
             Cancellation.check();
         }
+    }
+
+    /// Asks for values, or for the sequence itself if this node had better own it. Returns null if no values come.
+    private @Nullable ValueRange askRemote(
+            Slot slot, Counter.Owner owner, SequenceDescriptor sequence, Demand demand) {
+        slot.callers.incrementAndGet();
+        try {
+            OwnerLatency latency = slot.latency;
+            boolean takesOver = latency.isSlow(() -> timedRead(sequence)) || slot.streak.isLong();
+            long askedNanos = env.clock().nanos();
+            ValueRange values = ask(owner, sequence, takesOver ? Demand.RELEASE : demand);
+            slot.usedNanos = env.clock().nanos();
+            latency.answered(askedNanos, slot.usedNanos);
+            if (values != null) {
+                slot.streak.answered(demand, Progression.of(sequence), values);
+            }
+            return values;
+        } finally {
+            slot.callers.decrementAndGet();
+        }
+    }
+
+    private long timedRead(SequenceDescriptor sequence) {
+        long startNanos = env.clock().nanos();
+        store.read(sequence.counter());
+        return env.clock().nanos() - startNanos;
     }
 
     private @Nullable ValueRange ask(
@@ -233,11 +253,10 @@ public final class Sequences {
         if (slot.allocator != null) {
             return true;
         }
-        long startNanos = env.clock().nanos();
         CounterStore.Reading reading = store.read(sequence.counter());
         Counter.Owner owner = reading.counter() == null ? null : reading.counter().owner();
         if (owner != null && !owner.equals(failed) && !owner.node().equals(env.node())) {
-            slot.latency = new OwnerLatency(env.clock().nanos() - startNanos);
+            slot.latency = new OwnerLatency();
             slot.streak = new RoutineStreak();
             slot.remote = owner;
             return false;
@@ -295,6 +314,7 @@ public final class Sequences {
     private void releaseIdle() {
         slots.forEach((oid, slot) -> {
             if (!releaser.isStopped()
+                    && slot.callers.get() == 0
                     && env.clock().nanos() - slot.usedNanos > Slack.stretch(env, IDLE_NANOS)) {
                 evict(oid);
             }
