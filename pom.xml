@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
   <description>A distributed SQL database that speaks the PostgreSQL protocol.</description>

@@ -13,7 +13,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded</artifactId><version>0.6.0</version><scope>test</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded</artifactId><version>0.7.0</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>5.14.4</version><scope>test</scope></dependency>
   </dependencies>
 

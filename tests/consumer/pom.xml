@@ -5,7 +5,7 @@
   <!-- No parent: a user's project does not inherit Quorate's dependency management. -->
   <groupId>io.quorate</groupId>
   <artifactId>quorate-tests-consumer</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <description>Lists the libraries that a user of quorate-embedded gets, for LibraryVersionsTest.</description>
 

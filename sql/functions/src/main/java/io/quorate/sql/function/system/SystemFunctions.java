@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What functions tell of session, settings, types, sequences and catalog.
 public final class SystemFunctions {
-    private static final String RELEASE = "Quorate 0.6.0";
+    private static final String RELEASE = "Quorate 0.7.0";
 
     private static final double MICROS_PER_SECOND = 1e6;
 
