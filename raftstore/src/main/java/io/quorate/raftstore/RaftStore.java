@@ -130,7 +130,7 @@ public final class RaftStore implements Closeable {
             this.logRoom = new LogRoom(env.disk(), log::bytes, config.entryCacheBytesMax());
             env.metrics().gauge("quorate_raftstore_log_index_bytes", logRoom::indexBytes);
             this.files = new SnapshotFiles(env.disk());
-            log.quarantineUnfinished(files::hasFileOf);
+            log.checkUnfinished(files::hasFileOf);
             cleanSnapshots();
             this.snapshotRate = config.snapshots()::bytesPerSecond;
             this.snapshots = new SnapshotDispatcher(env, config.snapshots(), new SnapshotOutbox());

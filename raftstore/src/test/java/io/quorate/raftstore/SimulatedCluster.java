@@ -198,10 +198,12 @@ final class SimulatedCluster implements AutoCloseable {
 
     private void damageLogs(BiPredicate<SimDisk, RandomSource> damage, Consumer<NodeId> restart) {
         RandomSource random = world.random("rot");
+        long committedAtDamage = 0;
         while (!clientsEnd && damagedLogs < LOST_DISKS_MAX) {
             world.env().tasks().sleepNanos(random.nextInt(1_000_000_000));
             NodeId node = nodes.get(random.nextInt(nodes.size()));
-            if (isWhole() && world.machine(node).up()) {
+            if (isWhole() && allAppliedBeyond(committedAtDamage) && world.machine(node).up()) {
+                committedAtDamage = chosen.lastKey();
                 world.machine(node).losePower();
                 if (damage.test(world.machine(node).disk(), random)) {
                     damagedLogs++;
@@ -211,6 +213,11 @@ final class SimulatedCluster implements AutoCloseable {
                 world.env().tasks().sleepNanos(2_000_000_000);
             }
         }
+    }
+
+    /// A replica that is leaving because of its damage still shows its members, and may lag by little.
+    private boolean allAppliedBeyond(long index) {
+        return lives.values().stream().allMatch(life -> life.machine.appliedIndex() > index);
     }
 
     /// A voter that has lost entries without knowing it could elect a member that lacks them too. No protocol survives that,

@@ -40,8 +40,10 @@ final class Quarantine {
         return groups.contains(group);
     }
 
-    void add(GroupId group) {
-        groups.add(group);
+    /// Takes in every group, also those of which no trace is left.
+    void addAll() {
+        groups.addAll(known);
+        strangers = true;
     }
 
     /// Takes in a group of which every trace may be lost. Answers whether that is so.

@@ -255,17 +255,14 @@ public final class RaftLog implements Closeable {
                 .toList();
     }
 
-    /// Marks each [unfinished][#unfinished] group whose snapshot file is gone as [damaged][#isDamaged]. The file is deleted only
-    /// after the end of the installation is synced, so the log has lost that record. Call this before any group is opened.
-    public void quarantineUnfinished(Predicate<GroupLog> hasSnapshot) {
-        int before = quarantine.size();
-        for (GroupLog group : recovered.values()) {
-            if (group.installingIndex() != 0 && !hasSnapshot.test(group)) {
-                quarantine.add(group.group());
-                recovered.put(group.group(), LogRecovery.emptied(group, ledger, new Reader()));
-            }
-        }
-        if (quarantine.size() > before) {
+    /// Marks all groups as [damaged][#isDamaged] if an [unfinished][#unfinished] one has no snapshot file. That file is deleted
+    /// only after the end of the installation is synced, so the log has lost its tail, which may concern any group. Call this
+    /// before a group is opened.
+    public void checkUnfinished(Predicate<GroupLog> hasSnapshot) {
+        if (recovered.values().stream()
+                .anyMatch(group -> group.installingIndex() != 0 && !hasSnapshot.test(group))) {
+            quarantine.addAll();
+            recovered.replaceAll((_, group) -> LogRecovery.emptied(group, ledger, new Reader()));
             noteDamage();
         }
     }

@@ -258,6 +258,28 @@ class RaftLogTest {
     }
 
     @Test
+    void anUnfinishedSnapshotWithoutItsFileDamagesEveryGroup() throws IOException {
+        RaftLog log = world.open(disk);
+        append(log, group(log, G3), entry(1, 1, "elsewhere"));
+        LogBatch begin = new LogBatch();
+        begin.beginSnapshot(G2, 10, 2);
+        log.write(begin);
+        log.close();
+
+        RaftLog again = world.open(disk);
+        again.checkUnfinished(_ -> true);
+        assertThat(again.hasDamage()).isFalse();
+        again.checkUnfinished(_ -> false);
+        assertThat(again.unfinished()).isEmpty();
+        again.close();
+
+        RaftLog last = world.open(disk);
+        assertThat(last.isDamaged(G2)).isTrue();
+        assertThat(last.isDamaged(G3)).isTrue();
+        assertThat(group(last, G3).lastIndex()).isZero();
+    }
+
+    @Test
     void aSegmentWithABegunSnapshotStaysUntilItsEnd() throws IOException {
         RaftLog log = world.open(disk);
         GroupLog group = group(log, G2);

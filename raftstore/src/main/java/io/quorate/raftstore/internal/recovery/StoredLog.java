@@ -38,7 +38,6 @@ public final class StoredLog implements Closeable {
     public StoredLog(Env env, long clusterId) {
         log = RaftLog.open(env, LogConfig.standard(clusterId));
         snapshots = new SnapshotFiles(env.disk());
-        log.quarantineUnfinished(snapshots::hasFileOf);
         unfinished = log.unfinished();
         anyMembers = Membership.ofVoters(List.of(env.node()));
     }
