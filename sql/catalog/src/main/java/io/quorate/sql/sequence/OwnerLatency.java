@@ -11,6 +11,10 @@ final class OwnerLatency {
     /// Answers must stay slow for this long. One slow write of the counter is no reason to move.
     private static final long STREAK_NANOS = 1_000_000_000L;
 
+    /// The streak doubles up to this length while reads are as slow as the answers, as between distant nodes.
+    private static final long STREAK_NANOS_MAX = 8 * STREAK_NANOS;
+
+    private volatile long streakNanos = STREAK_NANOS;
     private volatile long streakStartNanos;
     private volatile long fastestNanos;
     private volatile boolean isInStreak;
@@ -27,7 +31,7 @@ final class OwnerLatency {
             isInStreak = true;
         } else {
             fastestNanos = Math.min(fastestNanos, tookNanos);
-            isStreakLong = askedNanos - streakStartNanos >= STREAK_NANOS;
+            isStreakLong = askedNanos - streakStartNanos >= streakNanos;
         }
     }
 
@@ -39,6 +43,7 @@ final class OwnerLatency {
             long answerNanos = fastestNanos;
             isStreakLong = false;
             isInStreak = false;
+            streakNanos = Math.min(2 * streakNanos, STREAK_NANOS_MAX);
             if (answerNanos >= SLOW_FACTOR * timedRead.getAsLong()) {
                 isSlow = true;
             }
