@@ -90,7 +90,8 @@ final class LogRecovery {
                     loss.records().last());
         }
         Quarantine quarantine = damage.end(ledger.groups());
-        groups.replaceAll((id, group) -> quarantine.contains(id) ? emptied(group, ledger, source) : group);
+        groups.replaceAll(
+                (id, group) -> quarantine.contains(id) ? emptied(group, ledger, source) : group);
         return new Recovered(
                 segments, groups, ledger, nextLsn, previous, current, quarantine, news);
     }

@@ -1,6 +1,5 @@
 package io.quorate.raftstore.snapshot;
 
-import io.quorate.raftstore.log.GroupLog;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.CorruptBytes;
@@ -11,6 +10,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.SnapshotSource;
+import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.quorate.sql.sequence;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
