@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.testing.Tier;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
@@ -38,6 +39,7 @@ class UpgradeTest {
     private static final Path FOURTH = Path.of("src/test/resources/upgrade/0.4.0");
     private static final Path FIFTH = Path.of("src/test/resources/upgrade/0.5.0");
     private static final Path SIXTH = Path.of("src/test/resources/upgrade/0.6.0");
+    private static final Path SEVENTH = Path.of("src/test/resources/upgrade/0.7.0");
     private static final Path FLOATS = Path.of("src/test/resources/upgrade/0.4.0-floats");
     private static final String INCLUDE = "\\ir ";
     private static final String CONNECT = "\\connect ";
@@ -220,9 +222,11 @@ class UpgradeTest {
         }
     }
 
-    /// The fixtures from 0.3.0 on, each with the objects of its predecessor.
+    /// The fixtures from 0.3.0 on, each with the objects of its predecessor. That of the current version is left to the long tier.
     static List<Path> laterFixtures() {
-        return List.of(THIRD, FOURTH, FIFTH, SIXTH);
+        return Tier.isLong()
+                ? List.of(THIRD, FOURTH, FIFTH, SIXTH, SEVENTH)
+                : List.of(THIRD, FOURTH, FIFTH, SIXTH);
     }
 
     @Scaled
@@ -304,11 +308,30 @@ class UpgradeTest {
         if (!fixture.equals(THIRD)) {
             changesObjectsOfFourthFixture(cluster);
         }
-        if (fixture.equals(FIFTH) || fixture.equals(SIXTH)) {
+        if (List.of(FIFTH, SIXTH, SEVENTH).contains(fixture)) {
             changesObjectsOfFifthFixture(cluster);
         }
-        if (fixture.equals(SIXTH)) {
+        if (List.of(SIXTH, SEVENTH).contains(fixture)) {
             changesObjectsOfSixthFixture(cluster);
+        }
+        if (fixture.equals(SEVENTH)) {
+            changesObjectsOfSeventhFixture(cluster);
+        }
+    }
+
+    private static void changesObjectsOfSeventhFixture(LocalCluster cluster) throws SQLException {
+        try (Connection library = connect(cluster, 0, "library?user=quorate")) {
+            execute(
+                    library,
+                    "UPDATE article SET draft = NULL, id = 40 WHERE id = 4",
+                    "UPDATE article SET views = 9, body = body || '?' WHERE id = 30",
+                    "DELETE FROM article WHERE id = 20");
+            assertThat(
+                            query(
+                                    library,
+                                    "SELECT id, length(body), right(body, 1) = '?' FROM article WHERE id > 1 ORDER BY id"))
+                    .containsExactly("30|288001|t", "40|384000|f");
+            fails(library, "23505", "INSERT INTO press.edition VALUES ('2021-01-01')");
         }
     }
 
@@ -477,6 +500,10 @@ class UpgradeTest {
                 "SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'p', 'm') AND oid >= 16384";
         for (String database : databases) {
             try (Connection connection = connect(cluster, 2, database + "?user=quorate")) {
+                if (database.equals("library")) {
+                    // A generated column there depends on the zone of the application that wrote it.
+                    execute(connection, "SET TimeZone = 'Asia/Tokyo'");
+                }
                 for (String table : query(connection, tables)) {
                     execute(connection, "ADMIN CHECK TABLE " + table);
                 }
