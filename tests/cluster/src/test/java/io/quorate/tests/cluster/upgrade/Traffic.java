@@ -75,6 +75,7 @@ final class Traffic {
         onEachNode("tenants", this::tenants);
         onEachNode("additions of version 4", this::additions);
         onEachNode("additions of version 5", this::referenceTablesAndVectors);
+        onEachNode("additions of version 7", this::stringsHintsAndRestrict);
         onEachNode("computed indexes", this::computedIndexes);
         onEachNode("roles and databases", this::rolesAndDatabases);
         onEachNode("definitions", this::definitions);
@@ -352,6 +353,39 @@ final class Traffic {
                                         .formatted(name)))
                 .isEqualTo("2");
         b.run("DROP TABLE %1$s, %1$s_point".formatted(name));
+    }
+
+    /// Checks that all nodes answer as release 0.6.0 does until cluster version 7 is active.
+    private void stringsHintsAndRestrict(Client a, Client b) throws SQLException {
+        boolean isActive = !a.column("SHOW NODES", "cluster_version").contains("6");
+        String name = newName();
+        a.run(
+                "CREATE TABLE %s (id int PRIMARY KEY, body text) WITH (fillfactor = 70)"
+                        .formatted(name),
+                "CREATE INDEX %1$s_body ON %1$s (body) WITH (fillfactor = 80)".formatted(name));
+        expect(
+                a.sqlState("SET standard_conforming_strings = off"),
+                isActive ? Client.SUCCESS : "0A000");
+        a.run("INSERT INTO %s VALUES (1, 'a\\tb')".formatted(name));
+        assertThat(b.value("SELECT body FROM " + name)).isEqualTo(isActive ? "a\tb" : "a\\tb");
+        String options =
+                "SELECT string_agg(o, ' ' ORDER BY o) FROM pg_class, unnest(reloptions) o WHERE relname IN ('%1$s', '%1$s_body')";
+        assertThat(b.value(options.formatted(name)))
+                .isEqualTo(isActive ? "fillfactor=70 fillfactor=80" : "null");
+        b.run("DROP TABLE " + name, "CREATE DATABASE %s POSTGRES_VERSION 18".formatted(name));
+        for (String url : urls) {
+            try (Client client = new Client(url.replace("/quorate?", "/" + name + "?"))) {
+                client.run(
+                        "CREATE TABLE IF NOT EXISTS parent AS SELECT 1 AS id",
+                        "CREATE UNIQUE INDEX IF NOT EXISTS parent_id ON parent (id)",
+                        "CREATE TABLE IF NOT EXISTS child (id int REFERENCES parent (id) ON DELETE RESTRICT)",
+                        "INSERT INTO child VALUES (1)");
+                expect(
+                        client.sqlState("DELETE FROM parent WHERE id = 1"),
+                        isActive ? "23001" : "23503");
+            }
+        }
+        b.run("DROP DATABASE %s WITH (FORCE)".formatted(name));
     }
 
     /// Changes rows that any release wrote, under a unique expression index and a partial index.
