@@ -34,7 +34,8 @@ public final class BuiltInVersionsTest {
                     new Release("0.3.0", 3),
                     new Release("0.4.0", 4),
                     new Release("0.5.0", 5),
-                    new Release("0.6.0", 6));
+                    new Release("0.6.0", 6),
+                    new Release("0.7.0", 7));
     private static final Path VERSIONS =
             Path.of("../catalog/src/main/resources/io/quorate/sql/version/released.tsv");
     private static final int LINE_CHARS_MAX = 120;
