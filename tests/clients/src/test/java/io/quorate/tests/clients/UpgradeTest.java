@@ -6,12 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.quorate.testing.Tier;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.status.ClusterStatus;
 import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -501,7 +501,8 @@ class UpgradeTest {
         for (String database : databases) {
             try (Connection connection = connect(cluster, 2, database + "?user=quorate")) {
                 if (database.equals("library")) {
-                    // A generated column there depends on the zone of the application that wrote it.
+                    // A generated column there depends on the zone of the application that wrote
+                    // it.
                     execute(connection, "SET TimeZone = 'Asia/Tokyo'");
                 }
                 for (String table : query(connection, tables)) {
