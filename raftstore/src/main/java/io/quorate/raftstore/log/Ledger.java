@@ -21,7 +21,7 @@ final class Ledger {
     private final TreeMap<Long, Integer> holders = new TreeMap<>();
 
     /// Where snapshots that are being installed were begun.
-    private final TreeMap<GroupId, Long> installing = new TreeMap<>();
+    private final TreeMap<GroupId, Installation> installing = new TreeMap<>();
 
     /// Groups that were destroyed here, as of which entry. Kept for good: nothing older may come back.
     private final TreeMap<GroupId, Tombstone> tombstones = new TreeMap<>();
@@ -102,9 +102,11 @@ final class Ledger {
             case LogBatch.SnapshotBeginItem begin -> {
                 state.forgetEntries();
                 state.compacted(begin.index(), begin.term(), sequence);
-                installing.put(begin.group(), sequence);
+                installing.put(begin.group(), new Installation(begin.index(), sequence));
             }
-            case LogBatch.SnapshotEndItem end -> installing.remove(end.group());
+            case LogBatch.SnapshotEndItem end ->
+                    installing.computeIfPresent(
+                            end.group(), (_, begun) -> begun.index() == end.index() ? null : begun);
             case LogBatch.TombstoneItem _ -> {
                 // Says nothing of the group's log.
             }
@@ -163,7 +165,8 @@ final class Ledger {
     /// Whether no entry in a segment is needed, and no snapshot begun in it waits for its end: the
     /// beginning cannot be written again behind the entries that follow it.
     boolean isDead(long sequence) {
-        return !holders.containsKey(sequence) && !installing.containsValue(sequence);
+        return !holders.containsKey(sequence)
+                && installing.values().stream().noneMatch(begun -> begun.sequence() == sequence);
     }
 
     /// The groups that need entries of a segment.
@@ -197,4 +200,7 @@ final class Ledger {
     private static boolean isWithin(long writtenTo, long sequence) {
         return writtenTo != 0 && writtenTo <= sequence;
     }
+
+    /// A snapshot that is being installed, and the segment that has its beginning.
+    private record Installation(long index, long sequence) {}
 }

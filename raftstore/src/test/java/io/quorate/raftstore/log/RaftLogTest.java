@@ -301,6 +301,25 @@ class RaftLogTest {
         assertThat(group(world.open(disk), G2).lastIndex()).isEqualTo(10);
     }
 
+    /// One round of a replica may begin a snapshot before it ends the last.
+    @Test
+    void theEndOfAnEarlierSnapshotDoesNotReleaseTheNext() throws IOException {
+        RaftLog log = world.open(disk);
+        GroupLog group = group(log, G2);
+        LogBatch round = new LogBatch();
+        round.beginSnapshot(G2, 20, 2);
+        round.endSnapshot(G2, 10);
+        log.write(round);
+        group.beganSnapshot(20, 2);
+        GroupLog other = group(log, G3);
+        fill(log, other, 1, 60);
+        compact(log, other, 60);
+        log.tidyUp();
+        log.close();
+
+        assertThat(world.open(disk).unfinished()).containsExactly(G2);
+    }
+
     @Test
     void aDestroyedGroupLeavesATombstoneThatOutlivesItsSegment() throws IOException {
         RaftLog log = world.open(disk);
