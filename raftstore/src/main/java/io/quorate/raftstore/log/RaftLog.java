@@ -255,12 +255,16 @@ public final class RaftLog implements Closeable {
                 .toList();
     }
 
-    /// Marks all groups as [damaged][#isDamaged] if an [unfinished][#unfinished] one has no snapshot file. That file is deleted
-    /// only after the end of the installation is synced, so the log has lost its tail, which may concern any group. Call this
-    /// before a group is opened.
+    /// Whether an [unfinished][#unfinished] group has no snapshot file. That file is deleted only after the end of the installation
+    /// is synced, so the log has then lost its tail, which may concern any group.
+    public boolean hasLostTail(Predicate<GroupLog> hasSnapshot) {
+        return recovered.values().stream()
+                .anyMatch(group -> group.installingIndex() != 0 && !hasSnapshot.test(group));
+    }
+
+    /// Marks all groups as [damaged][#isDamaged] if the log [has lost its tail][#hasLostTail]. Call this before a group is opened.
     public void checkUnfinished(Predicate<GroupLog> hasSnapshot) {
-        if (recovered.values().stream()
-                .anyMatch(group -> group.installingIndex() != 0 && !hasSnapshot.test(group))) {
+        if (hasLostTail(hasSnapshot)) {
             quarantine.addAll();
             recovered.replaceAll((_, group) -> LogRecovery.emptied(group, ledger, new Reader()));
             noteDamage();

@@ -87,7 +87,12 @@ public final class SnapshotFiles {
     /// Whether the snapshot that a group's log was installing still has its file.
     public boolean hasFileOf(GroupLog group) {
         Key key = new Key(group.group(), group.installingIndex(), group.compactedTerm());
-        return disk.exists(path(key, WHOLE));
+        try {
+            // Unlike a test for the file, a listing fails if the directory cannot be read.
+            return disk.list(DIRECTORY).contains(name(key, WHOLE));
+        } catch (IOException e) {
+            throw failed(path(key, WHOLE), e);
+        }
     }
 
     /// Whether a snapshot has arrived whole since the node started, and has not been withdrawn.

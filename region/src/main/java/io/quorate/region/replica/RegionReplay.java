@@ -127,7 +127,7 @@ public final class RegionReplay {
                             machine.retention(),
                             machine.mergeState().isManual(),
                             !stopped.contains(region.id())
-                                    && log.continues(region.id().group(), index, term)));
+                                    && log.isComplete(region.id().group(), index, term)));
         }
         return all;
     }

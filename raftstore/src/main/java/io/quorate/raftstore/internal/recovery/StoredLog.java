@@ -28,6 +28,7 @@ public final class StoredLog implements Closeable {
     private final RaftLog log;
     private final SnapshotFiles snapshots;
     private final List<GroupId> unfinished;
+    private final boolean hasLostTail;
 
     /// Stands for the result of every change of members. A recovery keeps none of them, but state machines count them.
     private final Membership anyMembers;
@@ -39,6 +40,7 @@ public final class StoredLog implements Closeable {
         log = RaftLog.open(env, LogConfig.standard(clusterId));
         snapshots = new SnapshotFiles(env.disk());
         unfinished = log.unfinished();
+        hasLostTail = log.hasLostTail(snapshots::hasFileOf);
         anyMembers = Membership.ofVoters(List.of(env.node()));
     }
 
@@ -60,14 +62,19 @@ public final class StoredLog implements Closeable {
     }
 
     /// Whether the log and a state that ends with this entry together hold all that the replica had made durable.
-    public boolean continues(GroupId group, long index, long term) {
+    public boolean isComplete(GroupId group, long index, long term) {
+        return !hasLostTail && continues(group, index, term);
+    }
+
+    /// Whether the log's entries follow a state that ends with this entry.
+    private boolean continues(GroupId group, long index, long term) {
         GroupLog entries = of(group);
         return !log.isDamaged(group)
                 && (index > entries.lastIndex()
                         || (index >= entries.firstIndex() - 1 && entries.term(index) == term));
     }
 
-    /// The next few entries after that one; empty at the end, and where the log does not [continue][#continues] it.
+    /// The next few entries after that one; empty at the end, and where the log does not continue it.
     ///
     /// @param withTail whether to include entries that the log does not know to be committed
     public List<CommittedEntry> after(GroupId group, long index, long term, boolean withTail) {
