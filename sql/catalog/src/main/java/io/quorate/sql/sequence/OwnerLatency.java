@@ -24,6 +24,7 @@ final class OwnerLatency {
     void answered(long askedNanos, long nowNanos) {
         long tookNanos = nowNanos - askedNanos;
         if (tookNanos < SLOW_NANOS_MIN) {
+            streakNanos = STREAK_NANOS;
             isInStreak = false;
         } else if (!isInStreak) {
             streakStartNanos = nowNanos;
