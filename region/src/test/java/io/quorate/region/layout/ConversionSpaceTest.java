@@ -33,7 +33,7 @@ class ConversionSpaceTest {
 
     @TempDir Path directory;
 
-    /// A portion is a tenth of the data; in the long tier it has its real size.
+    /// In the long tier a portion has its real size.
     @ParameterizedTest
     @ValueSource(ints = {250, 4_000})
     void theOldCopyIsFreedAndLittleRoomIsNeeded(int rowBytes) {

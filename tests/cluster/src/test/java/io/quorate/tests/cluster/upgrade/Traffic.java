@@ -369,9 +369,9 @@ final class Traffic {
         a.run("INSERT INTO %s VALUES (1, 'a\\tb')".formatted(name));
         assertThat(b.value("SELECT body FROM " + name)).isEqualTo(isActive ? "a\tb" : "a\\tb");
         String options =
-                "SELECT string_agg(o, ' ' ORDER BY o) FROM pg_class, unnest(reloptions) o WHERE relname IN ('%1$s', '%1$s_body')";
-        assertThat(b.value(options.formatted(name)))
-                .isEqualTo(isActive ? "fillfactor=70 fillfactor=80" : "null");
+                "SELECT string_agg(o, ' ' ORDER BY o) FROM pg_class, unnest(reloptions) o WHERE relname IN ('%1$s', '%1$s_body')"
+                        .formatted(name);
+        assertThat(b.value(options)).isEqualTo(isActive ? "fillfactor=70 fillfactor=80" : "null");
         b.run("DROP TABLE " + name, "CREATE DATABASE %s POSTGRES_VERSION 18".formatted(name));
         for (String url : urls) {
             try (Client client = new Client(url.replace("/quorate?", "/" + name + "?"))) {
