@@ -157,7 +157,7 @@ public final class ByteSlice implements Comparable<ByteSlice> {
     }
 
     public String toUtf8() {
-        return new String(array, offset, length, StandardCharsets.UTF_8);
+        return Utf8.decode(array, offset, length);
     }
 
     /// The smallest slice greater than every slice that starts with this one; null when there is

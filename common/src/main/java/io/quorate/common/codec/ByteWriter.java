@@ -1,12 +1,14 @@
 package io.quorate.common.codec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.bytes.Utf8;
 import io.quorate.common.check.Check;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.LongStream;
 
 /// A growing buffer with a write position at its end. Not safe for several threads.
@@ -159,7 +161,13 @@ public final class ByteWriter {
 
     /// The text in UTF-8, without its length.
     public void putUtf8(String text) {
-        putRaw(text.getBytes(StandardCharsets.UTF_8));
+        if (text.length() < Utf8.LONG_LENGTH) {
+            putRaw(text.getBytes(StandardCharsets.UTF_8));
+            return;
+        }
+        List<ByteSlice> parts = Utf8.encode(text);
+        reserve(Math.toIntExact(parts.stream().mapToLong(ByteSlice::length).sum()));
+        parts.forEach(this::putRaw);
     }
 
     /// The bytes alone, without their length.

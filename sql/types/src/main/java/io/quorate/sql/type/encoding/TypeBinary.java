@@ -60,12 +60,12 @@ public final class TypeBinary {
             case FLOAT8 -> writer.putLong(Double.doubleToLongBits((Double) value));
             case NUMERIC -> NumericBinary.encode((Numeric) value, writer);
             case TEXT, VARCHAR, BPCHAR, CITEXT, NAME, UNKNOWN, VOID, JSON ->
-                    writer.putRaw(((String) value).getBytes(StandardCharsets.UTF_8));
+                    writer.putUtf8((String) value);
             case CHAR ->
                     writer.putByte(((String) value).isEmpty() ? 0 : ((String) value).charAt(0));
             case JSONPATH -> {
                 writer.putByte(JSONB_VERSION);
-                writer.putRaw(value.toString().getBytes(StandardCharsets.UTF_8));
+                writer.putUtf8(value.toString());
             }
             case JSONB -> {
                 writer.putByte(JSONB_VERSION);

@@ -23,7 +23,6 @@ import io.quorate.sql.type.numeric.Numeric;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
 import io.quorate.sql.type.value.ValueForms;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,8 +55,8 @@ public final class ValueEncoding {
             case FLOAT8 -> writer.putLong(Double.doubleToLongBits((Double) value));
             case NUMERIC -> putNumeric((Numeric) value, writer);
             case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, UNKNOWN, VOID, JSON ->
-                    writer.putRaw(((String) value).getBytes(StandardCharsets.UTF_8));
-            case JSONPATH -> writer.putRaw(value.toString().getBytes(StandardCharsets.UTF_8));
+                    writer.putUtf8((String) value);
+            case JSONPATH -> writer.putUtf8(value.toString());
             case JSONB -> JsonBytes.write((Json) value, writer);
             case BYTEA -> writer.putRaw((ByteSlice) value);
             case INTERVAL -> {
