@@ -112,7 +112,8 @@ public final class CachedPlans {
         if (space == null) {
             return null;
         }
-        int place = sql.hashCode() & (REPEATED_MAX - 1);
+        // A long text is not worth a pass for its hash.
+        int place = sql.length() > REPEATED_BYTES_MAX ? 0 : sql.hashCode() & (REPEATED_MAX - 1);
         Repeated same = repeated[place];
         if (same != null && same.space() == space && same.sql().equals(sql)) {
             space.markUsed();
