@@ -37,6 +37,7 @@ public final class SnapshotFiles {
     private static final String DIRECTORY = "snapshots";
     private static final String PART = ".part";
     private static final String WHOLE = ".whole";
+    private static final String GONE = ".gone";
     private static final long DELETION_STEP_BYTES = 8 << 20;
 
     private final Disk disk;
@@ -55,8 +56,9 @@ public final class SnapshotFiles {
         for (String name : disk.list(DIRECTORY)) {
             boolean needed =
                     name.endsWith(PART)
-                            || unfinished.stream()
-                                    .anyMatch(group -> name.startsWith(prefix(group)));
+                            || (name.endsWith(WHOLE)
+                                    && unfinished.stream()
+                                            .anyMatch(group -> name.startsWith(prefix(group))));
             if (!needed) {
                 disk.delete(DIRECTORY + "/" + name);
             }
@@ -120,20 +122,31 @@ public final class SnapshotFiles {
     }
 
     /// Shortens a file step by step, and then deletes it. A file system that discards freed blocks
-    /// would otherwise stall the log's syncs until it has discarded a whole region.
+    /// would otherwise stall the log's syncs until it has discarded a whole region. The file is
+    /// renamed first, so that no restart finds a shortened file under the name of a whole one.
     private void deleteInSteps(String path) throws IOException {
         if (disk.exists(path)) {
-            try (DiskFile file = disk.open(path)) {
-                for (long size = file.size(); size > DELETION_STEP_BYTES; ) {
-                    size -= DELETION_STEP_BYTES;
-                    file.truncate(size);
-                    file.sync();
-                }
+            String gone = path + GONE;
+            try {
+                disk.rename(path, gone);
+                disk.syncDirectory(DIRECTORY);
+                shorten(gone);
             } catch (IOException e) {
-                // Shortening can need space, as on a full copy-on-write file system.
+                // These steps can need space, as on a full copy-on-write file system.
                 log.warn("snapshot is deleted at once path={} why={}", path, String.valueOf(e));
+                disk.delete(path);
             }
-            disk.delete(path);
+            disk.delete(gone);
+        }
+    }
+
+    private void shorten(String path) throws IOException {
+        try (DiskFile file = disk.open(path)) {
+            for (long size = file.size(); size > DELETION_STEP_BYTES; ) {
+                size -= DELETION_STEP_BYTES;
+                file.truncate(size);
+                file.sync();
+            }
         }
     }
 

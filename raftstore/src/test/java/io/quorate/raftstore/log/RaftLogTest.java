@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.internal.recovery.StoredLog;
 import io.quorate.raftstore.raft.ready.HardState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -277,6 +278,26 @@ class RaftLogTest {
         assertThat(last.isDamaged(G2)).isTrue();
         assertThat(last.isDamaged(G3)).isTrue();
         assertThat(group(last, G3).lastIndex()).isZero();
+    }
+
+    @Test
+    void offlineRecoveryKeepsTheEntriesOfALogWithoutItsTailButDoesNotCallThemComplete()
+            throws IOException {
+        RaftLog log = world.open(disk);
+        append(log, group(log, G3), entry(1, 1, "a"));
+        LogBatch begin = new LogBatch();
+        begin.beginSnapshot(G2, 10, 2);
+        log.write(begin);
+        log.close();
+
+        try (StoredLog stored = new StoredLog(world.env(LogWorld.NODE, disk), 7)) {
+            assertThat(stored.isComplete(G3, 1, 1)).isFalse();
+            assertThat(stored.after(G3, 0, 0, true)).hasSize(1);
+        }
+        disk.plant("snapshots/" + G2.value() + "-10-2.whole", new byte[1]);
+        try (StoredLog stored = new StoredLog(world.env(LogWorld.NODE, disk), 7)) {
+            assertThat(stored.isComplete(G3, 1, 1)).isTrue();
+        }
     }
 
     @Test

@@ -71,6 +71,20 @@ class SnapshotFilesTest {
         assertThat(disk.files()).isEmpty();
     }
 
+    /// A restart would install a shortened file, which first clears the replica.
+    @Test
+    void aPowerLossBringsNoShortenedSnapshotBack() throws IOException {
+        complete("x".repeat(9 << 20));
+        files.withdraw(KEY);
+        files.deleteWithdrawn(KEY);
+
+        disk.losePower(SimDisk.Loss.ALL_LOST);
+
+        assertThat(disk.exists(WHOLE)).isFalse();
+        new SnapshotFiles(disk).clean(List.of(KEY.group()));
+        assertThat(disk.files()).isEmpty();
+    }
+
     @Test
     void aPartOfAnotherSnapshotIsOfNoUse() throws IOException {
         files.part(HEAD).append(Chunk.of(KEY, 0, ByteSlice.utf8("old")));
