@@ -1,20 +1,24 @@
 package io.quorate.sql.sequence;
 
+import io.quorate.common.error.QuorateException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Detects a remote owner that keeps answering far more slowly than the stored counter can be read. It is then on a slow node or
 /// behind a slow link, and its caller should take the sequence over. Races between threads only shift that decision.
 final class OwnerLatency {
+    private static final Logger log = LoggerFactory.getLogger(OwnerLatency.class);
+
     private static final long SLOW_NANOS_MIN = 50_000_000L;
     private static final int SLOW_FACTOR = 8;
 
     /// Answers must stay slow for this long. One slow write of the counter is no reason to move.
     private static final long STREAK_NANOS = 1_000_000_000L;
 
-    /// The streak doubles up to this length while reads are as slow as the answers, as between distant nodes.
-    private static final long STREAK_NANOS_MAX = 8 * STREAK_NANOS;
-
-    private volatile long streakNanos = STREAK_NANOS;
+    private final AtomicBoolean isComparing = new AtomicBoolean();
     private volatile long streakStartNanos;
     private volatile long fastestNanos;
     private volatile boolean isInStreak;
@@ -24,7 +28,6 @@ final class OwnerLatency {
     void answered(long askedNanos, long nowNanos) {
         long tookNanos = nowNanos - askedNanos;
         if (tookNanos < SLOW_NANOS_MIN) {
-            streakNanos = STREAK_NANOS;
             isInStreak = false;
         } else if (!isInStreak) {
             streakStartNanos = nowNanos;
@@ -32,23 +35,31 @@ final class OwnerLatency {
             isInStreak = true;
         } else {
             fastestNanos = Math.min(fastestNanos, tookNanos);
-            isStreakLong = askedNanos - streakStartNanos >= streakNanos;
+            isStreakLong = askedNanos - streakStartNanos >= STREAK_NANOS;
         }
     }
 
     /// Compares each long streak with a new read. An earlier read may itself have waited for the slow node, as a region's leader.
+    /// The read runs in the background, so that no caller waits for it or fails with it.
     ///
     /// @param timedRead reads the counter, and returns how many nanoseconds that took
-    boolean isSlow(LongSupplier timedRead) {
-        if (isStreakLong && !isSlow) {
+    boolean isSlow(Executor background, LongSupplier timedRead) {
+        if (isStreakLong && !isSlow && isComparing.compareAndSet(false, true)) {
             long answerNanos = fastestNanos;
             isStreakLong = false;
             isInStreak = false;
-            streakNanos = Math.min(2 * streakNanos, STREAK_NANOS_MAX);
-            if (answerNanos >= SLOW_FACTOR * timedRead.getAsLong()) {
-                isSlow = true;
-            }
+            background.execute(() -> compare(answerNanos, timedRead));
         }
         return isSlow;
+    }
+
+    private void compare(long answerNanos, LongSupplier timedRead) {
+        try {
+            isSlow = answerNanos >= SLOW_FACTOR * timedRead.getAsLong();
+        } catch (QuorateException failure) {
+            log.debug("a sequence keeps its slow owner, since its counter cannot be read", failure);
+        } finally {
+            isComparing.set(false);
+        }
     }
 }

@@ -204,7 +204,11 @@ public final class Sequences {
         slot.callers.incrementAndGet();
         try {
             OwnerLatency latency = slot.latency;
-            boolean takesOver = latency.isSlow(() -> timedRead(sequence)) || slot.streak.isLong();
+            boolean takesOver =
+                    latency.isSlow(
+                                    task -> env.tasks().start("time-sequence-read", task),
+                                    () -> timedRead(sequence))
+                            || slot.streak.isLong();
             long askedNanos = env.clock().nanos();
             ValueRange values = ask(owner, sequence, takesOver ? Demand.RELEASE : demand);
             slot.usedNanos = env.clock().nanos();
