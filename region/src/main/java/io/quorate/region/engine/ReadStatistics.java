@@ -38,7 +38,15 @@ final class ReadStatistics {
     }
 
     /// A background read that ends meanwhile is subtracted early, so the result is never too high.
-    static DiskReads.Totals totals(Statistics statistics) {
+    /// Histograms are costly to read, so they are read only if a file has been read since `last`.
+    static DiskReads.Totals totals(Statistics statistics, DiskReads.Totals last) {
+        long bytes =
+                statistics.getTickerCount(TickerType.LAST_LEVEL_READ_BYTES)
+                        + statistics.getTickerCount(TickerType.NON_LAST_LEVEL_READ_BYTES);
+        long cacheHits = statistics.getTickerCount(TickerType.BLOCK_CACHE_HIT);
+        if (bytes == last.bytes()) {
+            return new DiskReads.Totals(last.reads(), last.micros(), bytes, cacheHits);
+        }
         long reads = 0;
         long micros = 0;
         for (HistogramType type : ALL_READS) {
@@ -51,12 +59,7 @@ final class ReadStatistics {
             reads -= data.getCount();
             micros -= data.getSum();
         }
-        return new DiskReads.Totals(
-                reads,
-                micros,
-                statistics.getTickerCount(TickerType.LAST_LEVEL_READ_BYTES)
-                        + statistics.getTickerCount(TickerType.NON_LAST_LEVEL_READ_BYTES),
-                statistics.getTickerCount(TickerType.BLOCK_CACHE_HIT));
+        return new DiskReads.Totals(reads, micros, bytes, cacheHits);
     }
 
     /// Runs a read, and counts its blocks. RocksDB counts for each platform thread, so the read must not park.

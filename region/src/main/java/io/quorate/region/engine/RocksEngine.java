@@ -79,6 +79,7 @@ public final class RocksEngine implements StorageEngine {
     private final FileDeletions deletions;
     private final List<LevelShape> shapes;
     private final Statistics statistics;
+    private volatile DiskReads.Totals lastTotals = new DiskReads.Totals(0, 0, 0, 0);
     private final ScanStreams streams = new ScanStreams();
     private final Options forFiles;
     private final Options forUnfilteredFiles;
@@ -517,7 +518,9 @@ public final class RocksEngine implements StorageEngine {
     }
 
     DiskReads.Totals readTotals() {
-        return ReadStatistics.totals(statistics);
+        DiskReads.Totals totals = ReadStatistics.totals(statistics, lastTotals);
+        lastTotals = totals;
+        return totals;
     }
 
     @Override
