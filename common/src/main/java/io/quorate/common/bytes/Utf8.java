@@ -8,6 +8,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /// Converts between strings and UTF-8, with the same results as the JDK, also for malformed input.
 ///
@@ -17,6 +18,9 @@ import java.util.List;
 public final class Utf8 {
     /// A text from this length on is divided into runs and spans.
     public static final int LONG_LENGTH = 4 << 10;
+
+    /// A text beyond this length is not divided, because its parts would need more memory than callers reserve.
+    private static final int DIVIDED_LENGTH_MAX = 4 << 20;
 
     /// The shortest span. It bounds the number of parts.
     private static final int SPAN_MIN = 128;
@@ -34,7 +38,7 @@ public final class Utf8 {
     private Utf8() {}
 
     static String decode(byte[] bytes, int offset, int length) {
-        if (length < LONG_LENGTH) {
+        if (length < LONG_LENGTH || !isWorthDividing(length, i -> bytes[offset + i] >= 0)) {
             return new String(bytes, offset, length, UTF_8);
         }
         List<String> parts = new ArrayList<>();
@@ -60,7 +64,8 @@ public final class Utf8 {
 
     /// Returns the consecutive parts of a text's encoding.
     public static List<ByteSlice> encode(String text) {
-        if (text.length() < LONG_LENGTH || !seemsAscii(text)) {
+        if (text.length() < LONG_LENGTH
+                || !isWorthDividing(text.length(), i -> text.charAt(i) < 0x80)) {
             return List.of(ByteSlice.utf8(text));
         }
         // This has one byte for each code point, and a question mark for those beyond Latin-1.
@@ -69,6 +74,9 @@ public final class Utf8 {
         int span = 0;
         for (int at = 0, atChar = 0; at < latin.length; ) {
             int run = endOfExactAscii(latin, at) - at;
+            while (at + run < latin.length && text.charAt(atChar + run) == '?') {
+                run = endOfExactAscii(latin, at + run + 1) - at;
+            }
             parts.add(ByteSlice.wrap(latin, at, run));
             span = nextSpan(span, run);
             int from = atChar + run;
@@ -87,14 +95,14 @@ public final class Utf8 {
         return run < SPAN_MIN ? Math.clamp(2L * lastSpan, SPAN_MIN, SPAN_MAX) : SPAN_MIN;
     }
 
-    /// Samples a text, because the conversion to Latin-1 is slow for other scripts.
-    private static boolean seemsAscii(String text) {
+    /// Samples a text, because dividing only adds work if it is in another script.
+    private static boolean isWorthDividing(int length, IntPredicate isAsciiAt) {
         for (int i = 0; i < SAMPLES; i++) {
-            if (text.charAt(i * (text.length() / SAMPLES)) >= 0x80) {
+            if (!isAsciiAt.test(i * (length / SAMPLES))) {
                 return false;
             }
         }
-        return true;
+        return length <= DIVIDED_LENGTH_MAX;
     }
 
     /// Returns the position of the first byte outside ASCII, or `end`.

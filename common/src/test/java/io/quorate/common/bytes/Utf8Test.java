@@ -55,7 +55,8 @@ class Utf8Test {
             char[] text = new char[1 << 20];
             Arrays.fill(text, 'a');
             for (int i = run; i < text.length; i += run + 1) {
-                text[i] = '?';
+                // The samples lie at even positions.
+                text[i | 1] = '…';
             }
             assertThat(Utf8.encode(new String(text))).hasSizeLessThan(text.length / 100);
         }
