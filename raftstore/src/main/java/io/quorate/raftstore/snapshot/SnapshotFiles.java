@@ -128,15 +128,23 @@ public final class SnapshotFiles {
         if (disk.exists(path)) {
             String gone = path + GONE;
             try {
-                disk.rename(path, gone);
-                disk.syncDirectory(DIRECTORY);
-                shorten(gone);
+                if (sizeOf(path) > DELETION_STEP_BYTES) {
+                    disk.rename(path, gone);
+                    disk.syncDirectory(DIRECTORY);
+                    shorten(gone);
+                }
             } catch (IOException e) {
                 // These steps can need space, as on a full copy-on-write file system.
                 log.warn("snapshot is deleted at once path={} why={}", path, String.valueOf(e));
-                disk.delete(path);
             }
+            disk.delete(path);
             disk.delete(gone);
+        }
+    }
+
+    private long sizeOf(String path) throws IOException {
+        try (DiskFile file = disk.open(path)) {
+            return file.size();
         }
     }
 
