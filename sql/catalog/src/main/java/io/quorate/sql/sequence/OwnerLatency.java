@@ -55,7 +55,9 @@ final class OwnerLatency {
 
     private void compare(long answerNanos, LongSupplier timedRead) {
         try {
-            isSlow = answerNanos >= SLOW_FACTOR * timedRead.getAsLong();
+            if (answerNanos >= SLOW_FACTOR * timedRead.getAsLong()) {
+                isSlow = true;
+            }
         } catch (QuorateException failure) {
             log.debug("a sequence keeps its slow owner, since its counter cannot be read", failure);
         } finally {

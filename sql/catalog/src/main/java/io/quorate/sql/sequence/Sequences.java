@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
@@ -206,7 +207,9 @@ public final class Sequences {
             OwnerLatency latency = slot.latency;
             boolean takesOver =
                     latency.isSlow(
-                                    task -> env.tasks().start("time-sequence-read", task),
+                                    task ->
+                                            Priority.current()
+                                                    .start(env.tasks(), "time-sequence-read", task),
                                     () -> timedRead(sequence))
                             || slot.streak.isLong();
             long askedNanos = env.clock().nanos();
