@@ -484,7 +484,9 @@ final class TransactionLocks {
     /// Locks are lost with their leader. A prewrite would notice; without writes, they are requested
     /// again at their original timestamps, which leaves no record for others to conflict with.
     void verify() {
-        verify(table.held());
+        if (!table.isEmpty()) {
+            verify(table.held());
+        }
     }
 
     /// The same for some of the held keys.

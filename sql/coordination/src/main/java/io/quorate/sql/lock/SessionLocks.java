@@ -49,6 +49,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private static final int UPGRADE_RELEASES_MAX = 8;
 
     private static final Outcome GRANTED = new Outcome.Granted(List.of());
+    private static final List<LockSpace> SPACES = List.of(LockSpace.values());
 
     private final ClusterLocks cluster;
     private final int ownProcessId;
@@ -855,7 +856,10 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// Removes and returns the elements from an index on.
     private static List<Hold> takeFrom(List<Hold> list, int index) {
-        List<Hold> later = list.subList(Math.min(index, list.size()), list.size());
+        if (index >= list.size()) {
+            return List.of();
+        }
+        List<Hold> later = list.subList(index, list.size());
         List<Hold> taken = new ArrayList<>(later);
         later.clear();
         return taken;
@@ -916,7 +920,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             undecidedUntil = null;
             undecided = null;
         }
-        for (LockSpace space : LockSpace.values()) {
+        for (LockSpace space : SPACES) {
             List<LocalClaim> inSpace = new ArrayList<>();
             for (LocalClaim claim : claims) {
                 if (claim.tag().space() == space && (undecided != null || !putBack(claim))) {

@@ -39,6 +39,11 @@ public final class StoredSettings {
     /// The last catalog version with which `followed` was compared.
     private long followedVersion = -1;
 
+    /// The value of `log_statement` in the catalog version `loggedVersion`. Every statement reads it.
+    private @Nullable Value logged;
+
+    private long loggedVersion = -1;
+
     /// A stored value, and the level that has it.
     public record Value(String text, SettingSource source) {}
 
@@ -90,7 +95,11 @@ public final class StoredSettings {
     public @Nullable Value ofCluster(String name) {
         Catalog now = catalog.get();
         if (name.equals(LogSettings.STATEMENT)) {
-            return loggedStatementsIn(now);
+            if (now.version() != loggedVersion) {
+                logged = loggedStatementsIn(now);
+                loggedVersion = now.version();
+            }
+            return logged;
         }
         String text = ClusterSettings.valueOf(name, now, database);
         if (text == null) {

@@ -19,6 +19,11 @@ public final class StandbyGuard {
     private final long loginRole;
     private boolean isExempt;
 
+    /// Whether the database is a standby in the catalog version `checkedVersion`.
+    private boolean isStandby;
+
+    private long checkedVersion = -1;
+
     public StandbyGuard(SchemaManager schemas, Settings settings, long database, long loginRole) {
         this.schemas = schemas;
         this.settings = settings;
@@ -27,7 +32,15 @@ public final class StandbyGuard {
     }
 
     public boolean isStandby() {
-        return isStandby(schemas.catalog(), database);
+        return isStandbyIn(schemas.catalog());
+    }
+
+    private boolean isStandbyIn(Catalog catalog) {
+        if (catalog.version() != checkedVersion) {
+            isStandby = isStandby(catalog, database);
+            checkedVersion = catalog.version();
+        }
+        return isStandby;
     }
 
     /// Lets the session write. For the node's own work, such as a subscription or an upgrade.
@@ -37,7 +50,7 @@ public final class StandbyGuard {
 
     public boolean refusesWrites() {
         Catalog catalog = schemas.catalog();
-        return !isExempt && isStandby(catalog, database) && !isMaintenance(catalog);
+        return !isExempt && isStandbyIn(catalog) && !isMaintenance(catalog);
     }
 
     /// Whether the session has turned the database's read-only default off, as it must to repeat a
