@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.function.ObjLongConsumer;
@@ -40,6 +41,9 @@ final class TickSlots {
 
     private final int ticksPerSlotMax;
     private final Map<Need, Lane> lanes = new EnumMap<>(Need.class);
+
+    /// The same lanes in a list, which every round of the loop goes through.
+    private final List<Lane> allLanes;
 
     /// The replicas that have a slot or wait for one. Looked up by key only.
     private final Map<Replica, Ticket> tickets = new HashMap<>();
@@ -79,6 +83,7 @@ final class TickSlots {
         for (Need need : Need.values()) {
             lanes.put(need, new Lane(need.slots));
         }
+        allLanes = List.copyOf(lanes.values());
     }
 
     /// Gives a replica a slot or a place in a queue, or takes that away, as it now needs.
@@ -115,7 +120,7 @@ final class TickSlots {
     }
 
     boolean canAdmit() {
-        for (Lane lane : lanes.values()) {
+        for (Lane lane : allLanes) {
             if (lane.canAdmit()) {
                 return true;
             }
@@ -127,7 +132,7 @@ final class TickSlots {
     ///
     /// @param admitted takes the replica and the number of ticks that it has missed
     boolean admitNext(long tick, ObjLongConsumer<Replica> admitted) {
-        for (Lane lane : lanes.values()) {
+        for (Lane lane : allLanes) {
             if (lane.canAdmit()) {
                 Replica replica = lane.waiting.removeFirst();
                 Ticket ticket = Check.present(tickets.get(replica), "who waits has a ticket");
