@@ -13,19 +13,24 @@ final class SectionLookup implements AutoCloseable {
     static final int KEYS_MIN = 128;
 
     private static final int STEPS_MAX = 4;
-    private static final int TOMBSTONES_MAX = 16;
+
+    /// A step that passes more tombstones and overwritten entries costs more than a point lookup.
+    /// RocksDB seeks after eight entries of one key, so a higher limit would not notice those.
+    private static final int HIDDEN_MAX = 6;
 
     /// The cursor is used as long as each seek but the first is followed by so many lookups, on average.
     private static final int LOOKUPS_PER_SEEK = 32;
 
-    /// The same two limits for keys that exist. A point lookup then reads a data block and not only a
+    /// The same three limits for keys that exist. A point lookup then reads a data block and not only a
     /// filter, so it costs about as much as a seek, or a dozen steps.
     private static final int STEPS_TO_PRESENT_MAX = 12;
 
+    private static final int HIDDEN_BEFORE_PRESENT_MAX = 16;
     private static final int PRESENT_LOOKUPS_PER_SEEK = 2;
 
     private final EngineSnapshot stored;
     private final int stepsMax;
+    private final int hiddenMax;
     private final int lookupsPerSeek;
     private @Nullable Cursor cursor;
     private int credit = LOOKUPS_PER_SEEK;
@@ -35,18 +40,20 @@ final class SectionLookup implements AutoCloseable {
 
     /// Makes a lookup for the keys of a command, of which many may be new.
     SectionLookup(EngineSnapshot stored) {
-        this(stored, STEPS_MAX, LOOKUPS_PER_SEEK);
+        this(stored, STEPS_MAX, HIDDEN_MAX, LOOKUPS_PER_SEEK);
     }
 
-    private SectionLookup(EngineSnapshot stored, int stepsMax, int lookupsPerSeek) {
+    private SectionLookup(EngineSnapshot stored, int stepsMax, int hiddenMax, int lookupsPerSeek) {
         this.stored = stored;
         this.stepsMax = stepsMax;
+        this.hiddenMax = hiddenMax;
         this.lookupsPerSeek = lookupsPerSeek;
     }
 
     /// Makes a lookup for keys that nearly all have an entry.
     static SectionLookup ofPresentKeys(EngineSnapshot stored) {
-        return new SectionLookup(stored, STEPS_TO_PRESENT_MAX, PRESENT_LOOKUPS_PER_SEEK);
+        return new SectionLookup(
+                stored, STEPS_TO_PRESENT_MAX, HIDDEN_BEFORE_PRESENT_MAX, PRESENT_LOOKUPS_PER_SEEK);
     }
 
     @Nullable ByteSlice entry(ByteSlice sectionKey) {
@@ -54,7 +61,7 @@ final class SectionLookup implements AutoCloseable {
             if (cursor == null) {
                 cursor =
                         stored.impatientCursor(
-                                Family.WRITE, ByteSlice.EMPTY, NewestSection.END, TOMBSTONES_MAX);
+                                Family.WRITE, ByteSlice.EMPTY, NewestSection.END, hiddenMax);
             }
             if (stepTo(cursor, sectionKey)) {
                 credit++;

@@ -16,11 +16,14 @@ class SectionLookupTest {
     private static final int KEYS = 2_000;
 
     @Test
-    void agreesWithPointLookupsAcrossGapsTombstonesAndJumps(@TempDir Path directory) {
+    void agreesWithPointLookupsAcrossGapsTombstonesOverwritesAndJumps(@TempDir Path directory) {
         Random random = new Random(1);
         EngineBatch batch = new EngineBatch();
         for (int i = 0; i < KEYS; i += 1 + random.nextInt(2)) {
             batch.put(Family.WRITE, key(i), key(i));
+            for (int again = i % 400 > 380 ? i % 20 : 0; again > 0; again--) {
+                batch.put(Family.WRITE, key(i), key(again));
+            }
             if (i % 500 > 480 || random.nextInt(20) == 0) {
                 batch.delete(Family.WRITE, key(i));
             }
