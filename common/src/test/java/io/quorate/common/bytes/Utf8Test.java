@@ -4,16 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /// Compares the conversion of long texts with the JDK's.
+@Scaled
 class Utf8Test {
-    private static final int SEEDS = 2_000;
-    private static final int FIRST_SEED = Integer.getInteger("quorate.first", 0);
-
     /// Characters of each length, those beside a question mark or the end of ASCII, and lone surrogates.
     private static final List<String> RARE =
             List.of(
@@ -22,7 +22,7 @@ class Utf8Test {
 
     @Test
     void textsAreEncodedAsByTheJdk() {
-        for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+        for (int seed : Seeds.of(2_000, 20_000)) {
             String text = text(new SplittableRandom(seed));
             ByteWriter out = new ByteWriter();
             out.putByte(1);
@@ -35,7 +35,7 @@ class Utf8Test {
 
     @Test
     void bytesAreDecodedAsByTheJdkEvenIfMalformed() {
-        for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+        for (int seed : Seeds.of(2_000, 20_000)) {
             SplittableRandom random = new SplittableRandom(seed);
             byte[] bytes = text(random).getBytes(UTF_8);
             for (int damaged = random.nextInt(3) * 200; damaged > 0; damaged--) {
