@@ -1,5 +1,5 @@
 # One Quorate node. The image holds the tarball and starts its launcher, which sets the JVM flags.
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -DskipTests -pl server -am package

@@ -63,10 +63,10 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
-    <calcite.version>1.42.0</calcite.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <datasketches.version>9.0.0</datasketches.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <calcite.version>1.43.0</calcite.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <datasketches.version>9.1.0</datasketches.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <zstd.version>1.6.0-3</zstd.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
     <hikari.version>7.1.0</hikari.version>
@@ -84,22 +84,22 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <icu4j.version>79.1</icu4j.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <stringprep.version>2.4</stringprep.version>
     <!-- Indexes store its stems. Lucene 10 has later stemmers than PostgreSQL 15. -->
     <lucene.version>9.12.3</lucene.version>
 
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <flyway.version>13.13.0</flyway.version>
-    <hibernate.version>7.4.17.Final</hibernate.version>
+    <flyway.version>13.15.0</flyway.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
     <jooq.version>3.21.10</jooq.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <error-prone.version>2.52.0</error-prone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
     <!-- true runs the longer forms of tests that have one; -Pfull sets it. -->
     <quorate.full>false</quorate.full>
@@ -181,8 +181,8 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${error-prone.version}</version></dependency>
-      <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.55.1</version></dependency>
-      <dependency><groupId>org.jooq</groupId><artifactId>joou-java-6</artifactId><version>0.9.5</version></dependency>
+      <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>4.5.0</version></dependency>
+      <dependency><groupId>org.jooq</groupId><artifactId>joou-java-6</artifactId><version>0.9.6</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>${commons-lang3.version}</version></dependency>
@@ -239,7 +239,7 @@
       <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version></dependency>
       <dependency><groupId>org.jooq</groupId><artifactId>jooq</artifactId><version>${jooq.version}</version></dependency>
       <!-- Hibernate and AssertJ ask for different versions. -->
-      <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>1.18.14</version></dependency>
+      <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>1.18.18</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>com.google.googlejavaformat</groupId><artifactId>google-java-format</artifactId><version>${google-java-format.version}</version></dependency>
     </dependencies>
@@ -255,17 +255,17 @@
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
-        <plugin><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version><configuration><argLine>${test.jvm} -Dquorate.full=${quorate.full}</argLine></configuration></plugin>
-        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+        <plugin><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version><configuration><argLine>${test.jvm} -Dquorate.full=${quorate.full}</argLine></configuration></plugin>
+        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm}</argLine>
             <forkCount>${test.forks}</forkCount>
@@ -277,18 +277,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Not marked as thread-safe, for which Maven would warn in every module; .mvn/jvm.config turns that warning off.
-           The plugin searches for JDKs in this project, before any module starts. -->
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,)</version></configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
@@ -304,13 +292,15 @@
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version></requireJavaVersion>
                 <dependencyConvergence/>
                 <bannedDependencies>
                   <excludes>
@@ -358,27 +348,6 @@
                 </configuration>
               </execution>
             </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Under JDK 25 all modules share one warm compiler in Maven's JVM. Under an older JDK each forks the toolchain's,
-         which lives for seconds: too short for the JIT's top tier to pay. -->
-    <profile>
-      <id>forked-compiler</id>
-      <activation><jdk>(,25)</jdk></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <fork>true</fork>
-              <compilerArgs combine.children="append">
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseParallelGC</arg>
-                <arg>-J-Xms512m</arg>
-              </compilerArgs>
-            </configuration>
           </plugin>
         </plugins>
       </build>

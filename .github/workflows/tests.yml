@@ -32,6 +32,14 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      # The runner's Maven is too old for the build, but can fetch a newer one.
+      - name: Install Maven 3.10
+        working-directory: ${{ runner.temp }}
+        run: |
+          mvn -B -ntp org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
+            -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory="$PWD"
+          tar -xzf apache-maven-3.10.3-bin.tar.gz
+          echo "$PWD/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       # tests/provide takes PostgreSQL 15 and the linters from conda-forge, because Ubuntu lacks them.
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:

@@ -12,7 +12,7 @@
   <description>Writes the rows of TPC-DS. Built with -Pbench only.</description>
 
   <dependencies>
-    <dependency><groupId>io.trino.tpcds</groupId><artifactId>tpcds</artifactId><version>1.4</version></dependency>
+    <dependency><groupId>io.trino.tpcds</groupId><artifactId>tpcds</artifactId><version>1.7</version></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
   </dependencies>
 

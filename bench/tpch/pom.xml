@@ -12,7 +12,7 @@
   <description>Writes the rows of TPC-H. Built with -Pbench only.</description>
 
   <dependencies>
-    <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>1.2</version></dependency>
+    <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>1.4</version></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
   </dependencies>
 
