@@ -6,7 +6,7 @@
   <artifactId>quorate-tests-langchain4j</artifactId>
   <version>0</version>
   <dependencies>
-    <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-pgvector</artifactId><version>1.11.0-beta19</version></dependency>
+    <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-pgvector</artifactId><version>1.22.0-beta32</version></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version></dependency>
   </dependencies>
   <build>
