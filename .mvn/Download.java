@@ -6,7 +6,7 @@ import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Copies a URL to a file on a machine without curl. It runs from source on the Java that runs Maven, 11 or later.
+/// Copies a URL to a file on a machine without curl. It runs from source on the machine's own Java, 11 or later.
 final class Download {
     private static final int TIMEOUT_MILLIS = 60_000;
 

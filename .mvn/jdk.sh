@@ -1,4 +1,5 @@
 # shellcheck shell=bash
+# shellcheck disable=SC2154,SC2034 # the scripts that source this file set `checkout` and use `maven_options`
 # Provides the JDK for builds from a checkout. The launcher and the test scripts source this file with `checkout` set.
 source "$checkout/server/src/dist/libexec/jvm.sh"
 
@@ -24,6 +25,15 @@ provide_jdk() {
     found="$(find_java javac)" || fail "the JDK in $(download_cache) is damaged. Delete it and try again."
   fi
   export JAVA_HOME="$found"
+}
+
+# Provides the JDK, and checks the version of Maven. An old one would fail later, and ask for the version that a plugin needs.
+prepare_build() {
+  local needed="building needs Maven 3.10 or later (mvn) on the PATH" version='Apache Maven ([0-9]+)\.([0-9]+)'
+  command -v mvn >/dev/null || fail "$needed."
+  provide_jdk
+  [[ $(mvn -B -v 2>&1) =~ $version ]] || fail "$needed, and 'mvn -v' gives no version."
+  ((BASH_REMATCH[1] > 3 || (BASH_REMATCH[1] == 3 && BASH_REMATCH[2] >= 10))) || fail "$needed, not ${BASH_REMATCH[0]}."
 }
 
 jdk_archive_name() {

@@ -28,9 +28,9 @@ for number in $queries; do
   git -C "$repository" show "$commit:tpcds/queries/q$number.sql" >"$work/queries/$number.sql"
 done
 
-if [ "${BUILD:-yes}" = yes ]; then mvn -B -ntp -q -Pbench -pl bench/tpcds package >&2; fi
 . server/src/dist/libexec/jvm.sh
-jdk=$(find_java java) || fail "a JDK 25 or later is needed; set JAVA_HOME."
+jdk=$(find_java javac) || fail "a JDK 25 or later is needed; set JAVA_HOME."
+if [ "${BUILD:-yes}" = yes ]; then JAVA_HOME=$jdk mvn -B -ntp -q -Pbench -pl bench/tpcds package >&2; fi
 "${JAVA:-$jdk/bin/java}" -cp "bench/tpcds/target/classes:bench/tpcds/target/lib/*" io.quorate.bench.tpcds.TpcdsFiles \
   "$work/rows" "$scale"
 

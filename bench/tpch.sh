@@ -17,9 +17,9 @@ queries=${QUERIES:-$(seq -w 1 22)}
 tables="region nation part supplier partsupp customer orders lineitem"
 . bench/servers.sh
 
-if [ "${BUILD:-yes}" = yes ]; then mvn -B -ntp -q -Pbench -pl bench/tpch package >&2; fi
 . server/src/dist/libexec/jvm.sh
-jdk=$(find_java java) || fail "a JDK 25 or later is needed; set JAVA_HOME."
+jdk=$(find_java javac) || fail "a JDK 25 or later is needed; set JAVA_HOME."
+if [ "${BUILD:-yes}" = yes ]; then JAVA_HOME=$jdk mvn -B -ntp -q -Pbench -pl bench/tpch package >&2; fi
 mkdir "$work/rows"
 "${JAVA:-$jdk/bin/java}" -cp "bench/tpch/target/classes:bench/tpch/target/lib/*" io.quorate.bench.tpch.TpchFiles \
   "$work/rows" "$scale"

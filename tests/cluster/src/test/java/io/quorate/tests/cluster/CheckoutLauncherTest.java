@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class CheckoutLauncherTest {
     private static final String MAVEN =
             """
+            if [ "$2" = -v ]; then echo "Apache Maven ${MAVEN_VERSION:-3.10.3} (4234abdc)"; exit; fi
             echo '[INFO] Building quorate-server 1.0      [1/1]'
             if grep -qr broken server/src/main; then echo '[ERROR] does not compile'; exit 1; fi
             mkdir -p server/target/quorate/lib
@@ -110,6 +111,19 @@ final class CheckoutLauncherTest {
                     .contains("does not compile")
                     .doesNotContain("runs a");
         }
+    }
+
+    @Test
+    void anOldMavenIsRefusedBeforeTheInstallationIsDeleted() throws IOException {
+        run();
+        Files.writeString(source("A"), "b");
+        ProcessBuilder launcher = launcher();
+        launcher.environment().put("MAVEN_VERSION", "3.9.11");
+        assertThat(Subprocess.run(1, launcher)).contains("needs Maven 3.10 or later");
+        assertThat(checkout.resolve("server/target/quorate/lib/quorate-server.jar"))
+                .hasContent("a");
+        launcher.environment().put("MAVEN_VERSION", "4.0.0");
+        assertThat(Subprocess.run(0, launcher)).endsWith("runs b\n");
     }
 
     @Test
