@@ -2,7 +2,6 @@ package io.quorate.region.layout;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
-import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
@@ -84,14 +83,12 @@ public final class KeyedWrites {
         int known = replaced.size();
         for (int i = 0; i < size; i++) {
             EngineBatch.Write write = writes.get(i);
-            if (write.family() == Family.WRITE) {
-                addRecord(write, i < known ? replaced.get(i) : null);
-            } else if (write.family() == Family.LOCK) {
-                append(new Write(write.key(), null, write, null));
-            } else if (write.family() == Family.DEFAULT) {
-                append(new Write(VersionKey.userKey(write.key()), null, write, null));
-            } else {
-                state.add(write);
+            switch (write.family()) {
+                case WRITE -> addRecord(write, i < known ? replaced.get(i) : null);
+                case LOCK -> append(new Write(write.key(), null, write, null));
+                case DEFAULT ->
+                        append(new Write(VersionKey.userKey(write.key()), null, write, null));
+                default -> state.add(write);
             }
         }
         // The keys of one command mostly ascend already.

@@ -18,7 +18,7 @@ public final class TypeTable {
     /// @param type `typtype`: `b` base, `p` pseudo
     /// @param align `typalign`
     /// @param storage `typstorage`: `p` plain, `x` extended, `m` main
-    /// @param collation `typcollation`
+    /// @param collation `pg_type.typcollation`
     /// @param element `typelem`
     public record Entry(
             boolean byValue,
