@@ -29,8 +29,8 @@ for number in $queries; do
 done
 
 . server/src/dist/libexec/jvm.sh
-jdk=$(find_java javac) || fail "a JDK 25 or later is needed; set JAVA_HOME."
-if [ "${BUILD:-yes}" = yes ]; then JAVA_HOME=$jdk mvn -B -ntp -q -Pbench -pl bench/tpcds package >&2; fi
+jdk=$(find_java java) || fail "a JDK 25 or later is needed; set JAVA_HOME."
+if [ "${BUILD:-yes}" = yes ]; then JAVA_HOME=$(find_java javac) mvn -B -ntp -q -Pbench -pl bench/tpcds package >&2; fi
 "${JAVA:-$jdk/bin/java}" -cp "bench/tpcds/target/classes:bench/tpcds/target/lib/*" io.quorate.bench.tpcds.TpcdsFiles \
   "$work/rows" "$scale"
 

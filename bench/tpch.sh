@@ -18,8 +18,8 @@ tables="region nation part supplier partsupp customer orders lineitem"
 . bench/servers.sh
 
 . server/src/dist/libexec/jvm.sh
-jdk=$(find_java javac) || fail "a JDK 25 or later is needed; set JAVA_HOME."
-if [ "${BUILD:-yes}" = yes ]; then JAVA_HOME=$jdk mvn -B -ntp -q -Pbench -pl bench/tpch package >&2; fi
+jdk=$(find_java java) || fail "a JDK 25 or later is needed; set JAVA_HOME."
+if [ "${BUILD:-yes}" = yes ]; then JAVA_HOME=$(find_java javac) mvn -B -ntp -q -Pbench -pl bench/tpch package >&2; fi
 mkdir "$work/rows"
 "${JAVA:-$jdk/bin/java}" -cp "bench/tpch/target/classes:bench/tpch/target/lib/*" io.quorate.bench.tpch.TpchFiles \
   "$work/rows" "$scale"
