@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// A user's function, procedure or aggregate. It refers to types by oid, so it need not change with them;
 /// [RoutineTypes] resolves those.
 ///
-/// @param typeOid of the result: with several output parameters `record`, for a procedure without any the type void
+/// @param typeOid the result type. It is `record` for several output parameters, and void for a procedure that has none
 public record RoutineDescriptor(
         long oid,
         String schema,

@@ -12,8 +12,8 @@ final class CatalogTable extends RelOptAbstractTable {
     private final Relation relation;
     private final double rows;
 
-    @SuppressWarnings(
-            "NullAway") // Calcite only returns the schema, from a method that allows null.
+    // The table has no schema. Calcite only returns it, from a method that allows null.
+    @SuppressWarnings("NullAway")
     CatalogTable(Relation relation, RelDataType rowType, double rows) {
         super(null, relation.name(), rowType);
         this.relation = relation;
