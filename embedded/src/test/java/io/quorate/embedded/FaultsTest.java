@@ -9,6 +9,7 @@ import io.quorate.embedded.junit.QuorateTest;
 import io.quorate.testing.DefaultTier;
 import io.quorate.testing.LongTier;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -76,6 +77,23 @@ class FaultsTest {
             cluster.partition(1);
             run(database, "INSERT INTO \"my item\" VALUES (2)");
             assertThat(failure(cutOff, "SELECT sum(id) FROM \"my item\"")).isIn("57014", "57P03");
+        }
+    }
+
+    @Test
+    void aHealedNodeAnswersAgain() throws SQLException {
+        cluster.partition(1);
+        run(database, "INSERT INTO \"my item\" VALUES (2)");
+        cluster.heal();
+        assertThat(run(cluster.dataSource(1), "SELECT sum(id) FROM \"my item\"")).isEqualTo("3");
+    }
+
+    @Test
+    void theUrlLeadsPastAKilledNode() throws SQLException {
+        String url = cluster.jdbcUrl();
+        cluster.kill(1);
+        try (Connection connection = DriverManager.getConnection(url)) {
+            assertThat(run(connection, "SELECT sum(id) FROM \"my item\"")).isEqualTo("1");
         }
     }
 

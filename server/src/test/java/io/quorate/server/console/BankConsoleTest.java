@@ -3,7 +3,6 @@ package io.quorate.server.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.server.released.Released;
 import io.quorate.testing.LongTier;
 import java.io.BufferedReader;
 import java.io.PipedReader;
@@ -49,10 +48,8 @@ final class BankConsoleTest {
 
         int port = URI.create(url.substring(url.indexOf("http://"))).getPort();
         try {
-            for (String route : Released.lines("routes")) {
-                if (route.startsWith("GET /api/")) {
-                    assertThat(answer(port, route, "").status()).as(route).isEqualTo(200);
-                }
+            for (String route : PageRoutes.ALL) {
+                assertThat(answer(port, route, "").status()).as(route).isEqualTo(200);
             }
             assertThat(answer(port, "POST /api/cancel-job", "{\"id\": 77}").body())
                     .contains("job 77");

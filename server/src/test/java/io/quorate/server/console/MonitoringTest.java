@@ -295,20 +295,14 @@ final class MonitoringTest {
     void theReleasedRoutesAndMetricsAreServed() throws IOException {
         String login = logIn("quorate", "secret");
         for (String route : Released.lines("routes")) {
-            String body =
-                    route.startsWith("POST")
-                            ? "{\"user\": \"quorate\", \"password\": \"secret\"}"
-                            : "";
-            assertThat(
-                            ServedCluster.send(
-                                            cluster.port(),
-                                            route,
-                                            body,
-                                            login,
-                                            "Content-Type: application/json")
-                                    .status())
+            assertThat(ServedCluster.send(cluster.port(), route, "", login).status())
                     .as(route)
                     .isIn(route.endsWith("/primary") ? List.of(200, 503) : List.of(200));
+        }
+        for (String route : PageRoutes.ALL) {
+            assertThat(ServedCluster.send(cluster.port(), route, "", login).status())
+                    .as(route)
+                    .isEqualTo(200);
         }
         assertThat(servedMetrics()).containsAll(Released.lines("metrics"));
     }

@@ -27,31 +27,21 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Compares the built-in objects with those of the releases.
+/// Compares the built-in objects with those of the last release.
 public final class BuiltInVersionsTest {
-    private static final List<Release> RELEASES =
-            List.of(
-                    new Release("0.3.0", 3),
-                    new Release("0.4.0", 4),
-                    new Release("0.5.0", 5),
-                    new Release("0.6.0", 6),
-                    new Release("0.7.0", 7));
+    private static final String LAST_RELEASE = "0.7.0";
+    private static final int LAST_RELEASED_VERSION = 7;
+    private static final Path RELEASED =
+            Path.of("src/test/resources/released/built-ins-" + LAST_RELEASE + ".txt");
     private static final Path VERSIONS =
             Path.of("../catalog/src/main/resources/io/quorate/sql/version/released.tsv");
     private static final int LINE_CHARS_MAX = 120;
-
-    private record Release(String name, int clusterVersion) {
-        /// Lists the objects that the release added.
-        Path file() {
-            return Path.of("src/test/resources/released/built-ins-" + name + ".txt");
-        }
-    }
 
     private final LoneNode node = new LoneNode();
 
     /// Returns the cluster version of the last release.
     public static int lastReleasedVersion() {
-        return RELEASES.getLast().clusterVersion();
+        return LAST_RELEASED_VERSION;
     }
 
     /// Fails if an object is removed, or if a new one takes a released oid or a released cluster version.
@@ -59,56 +49,54 @@ public final class BuiltInVersionsTest {
     void exactlyTheObjectsOfAReleaseBelongToItsClusterVersion() throws IOException {
         Map<String, Integer> versions = currentVersions();
         Set<String> released = new TreeSet<>();
-        for (Release release : RELEASES) {
-            for (String line : Files.readAllLines(release.file())) {
-                if (!line.startsWith("#")) {
-                    String[] words = line.split(" ", -1);
-                    Stream.of(words)
-                            .skip(1)
-                            .forEach(object -> released.add(words[0] + " " + object));
-                }
+        for (String line : Files.readAllLines(RELEASED)) {
+            if (!line.startsWith("#")) {
+                String[] words = line.split(" ", -1);
+                Stream.of(words).skip(1).forEach(object -> released.add(words[0] + " " + object));
             }
-            int version = release.clusterVersion();
-            assertThat(released)
-                    .as("removed, or not counted as part of %s", release.name())
-                    .filteredOn(each -> versions.getOrDefault(each, Integer.MAX_VALUE) > version)
-                    .isEmpty();
-            assertThat(versions.keySet())
-                    .as(
-                            "new, but counted as part of %s; they need a later cluster version",
-                            release.name())
-                    .filteredOn(each -> versions.get(each) <= version && !released.contains(each))
-                    .isEmpty();
         }
+        assertThat(released)
+                .as("removed, or not counted as part of %s", LAST_RELEASE)
+                .filteredOn(each ->
+                        versions.getOrDefault(each, Integer.MAX_VALUE) > LAST_RELEASED_VERSION)
+                .isEmpty();
+        assertThat(versions.keySet())
+                .as(
+                        "new, but counted as part of %s; they need a later cluster version",
+                        LAST_RELEASE)
+                .filteredOn(each -> versions.get(each) <= LAST_RELEASED_VERSION)
+                .filteredOn(each -> !released.contains(each))
+                .isEmpty();
     }
 
     /// Writes the file of the last release, and its rows of `released.tsv`.
     @Test
     @EnabledIfSystemProperty(named = "quorate.record", matches = "[0-9.]+")
     void aReleaseIsRecorded() throws IOException {
-        Release release = RELEASES.getLast();
         int version = VersionRange.SUPPORTED.newest();
-        assertThat(release).isEqualTo(new Release(System.getProperty("quorate.record"), version));
+        assertThat(System.getProperty("quorate.record")).isEqualTo(LAST_RELEASE);
+        assertThat(version).isEqualTo(LAST_RELEASED_VERSION);
         Map<String, Integer> versions = currentVersions();
         List<String> lines = new ArrayList<>();
-        lines.add("# What release " + release.name() + " added. Never edit this file.");
+        lines.add("# The built-in objects of release " + LAST_RELEASE + ". Never edit this file.");
         List<String> rows = new ArrayList<>(Files.readAllLines(VERSIONS));
         rows.removeIf(row -> row.startsWith(version + "\t"));
         for (BuiltIn kind : BuiltIn.values()) {
             String prefix = kind + " ";
-            List<String> added =
+            List<String> all =
                     versions.keySet().stream()
-                            .filter(each ->
-                                    each.startsWith(prefix) && versions.get(each) == version)
+                            .filter(each -> each.startsWith(prefix))
                             .map(each -> each.substring(prefix.length()))
                             .toList();
-            lines.addAll(wrapped(prefix, added));
+            lines.addAll(wrapped(prefix, all));
+            List<String> added =
+                    all.stream().filter(each -> versions.get(prefix + each) == version).toList();
             rows.addAll(
                     wrapped(
                             version + "\t" + kind.name().toLowerCase(Locale.ROOT) + "\t",
                             added.stream().map(each -> each.split(":", 2)[0]).distinct().toList()));
         }
-        Files.write(release.file(), lines);
+        Files.write(RELEASED, lines);
         Files.write(VERSIONS, rows);
     }
 

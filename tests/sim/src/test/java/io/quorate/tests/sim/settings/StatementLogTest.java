@@ -1,6 +1,7 @@
 package io.quorate.tests.sim.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -76,6 +77,25 @@ final class StatementLogTest {
         assertThat(take()).isEmpty();
         assertThat(ann.query("SELECT source FROM pg_settings WHERE name = 'log_statement'"))
                 .isEqualTo("global");
+    }
+
+    @Test
+    void failedStatementsAreSampledByTheirOwnLogger() {
+        Logger samples = (Logger) LoggerFactory.getLogger("io.quorate.statements");
+        samples.setLevel(Level.INFO);
+        samples.addAppender(log);
+        try {
+            ann.query("TABLE hidden");
+            ann.query("TABLE missing");
+        } finally {
+            samples.detachAppender(log);
+            samples.setLevel(null);
+        }
+        assertThat(log.list)
+                .singleElement()
+                .extracting(ILoggingEvent::getFormattedMessage, STRING)
+                .startsWith("failed statement")
+                .contains("42501");
     }
 
     @Test
