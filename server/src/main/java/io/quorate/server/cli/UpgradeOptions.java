@@ -23,7 +23,7 @@ final class UpgradeOptions {
             names = "--hold-version",
             paramLabel = "N",
             description =
-                    "stay at this cluster version, 6 for release 0.6.0, until ADMIN UPGRADE CLUSTER (default: the hold it had)")
+                    "stay at this cluster version, 7 for release 0.7.0, until ADMIN UPGRADE CLUSTER (default: the hold it had)")
     private @Nullable Integer version;
 
     /// Checks the option before anything is changed.

@@ -63,7 +63,7 @@ public final class VersionMigration {
                         "other nodes run at cluster version %d, but an upgrade node by node needs version %d"
                                 .formatted(running.version(), TARGET))
                 .withHint(
-                        "Stop all nodes, then start them all with this release. To avoid the outage, start the earlier release here again, and bring the cluster to version 6 first: upgrade node by node to release 0.6.0 (from version 4 by way of 0.5.0, and from 2 or 3 by way of 0.4.0 too), and confirm a held upgrade with ADMIN UPGRADE CLUSTER.");
+                        "Stop all nodes, then start them all with this release. To avoid the outage, start the earlier release here again, and bring the cluster to version 7 first: upgrade node by node to release 0.6.0 and then to 0.7.0 (from version 4 by way of 0.5.0, and from 2 or 3 by way of 0.4.0 too), and confirm a held upgrade with ADMIN UPGRADE CLUSTER.");
     }
 
     /// Returns once the node is at a supported version, which may take any time. Throws 55000 if another node still runs at

@@ -11,7 +11,6 @@ import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.status.ClusterStatus;
 import io.quorate.testing.Scaled;
-import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -222,11 +221,9 @@ class UpgradeTest {
         }
     }
 
-    /// The fixtures from 0.3.0 on, each with the objects of its predecessor. That of the current version is left to the long tier.
+    /// The fixtures from 0.3.0 on, each with the objects of its predecessor.
     static List<Path> laterFixtures() {
-        return Tier.isLong()
-                ? List.of(THIRD, FOURTH, FIFTH, SIXTH, SEVENTH)
-                : List.of(THIRD, FOURTH, FIFTH, SIXTH);
+        return List.of(THIRD, FOURTH, FIFTH, SIXTH, SEVENTH);
     }
 
     @Scaled

@@ -92,7 +92,7 @@ class GuidesTest {
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("QUORATE_AOT", "off");
         environment.put("QUORATE_JAVA_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1");
-        follow("upgrading.md", Map.of("/opt/quorate-0.6.0", Release.V0_6_0.installation()));
+        follow("upgrading.md", Map.of("/opt/quorate-0.7.0", Release.V0_7_0.installation()));
     }
 
     private void follow(String page, Map<String, Path> paths) throws IOException {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /// A release that upgrades node by node: the installation that a system property names, or else one built from
 /// the git history.
 public enum Release {
-    V0_6_0("40b64dd6dd81644abff4d2e8389b17a09a481d27", 6, "quorate.release");
+    V0_7_0("92d612bfecbd03f7183959e2b5c21cbb1663d385", 7, "quorate.release");
 
     private static final Path CHECKOUT = Path.of("../..");
 

@@ -55,8 +55,8 @@ final class RollingUpgradeTest {
     }
 
     @Test
-    void nodesOf060ServeWithNewOnesUntilTheUpgradeIsConfirmed() throws Exception {
-        Release release = Release.V0_6_0;
+    void nodesOf070ServeWithNewOnesUntilTheUpgradeIsConfirmed() throws Exception {
+        Release release = Release.V0_7_0;
         String old = release.classPath();
         int from = release.clusterVersion();
         int to = VersionRange.SUPPORTED.newest();

@@ -355,23 +355,19 @@ final class Traffic {
         b.run("DROP TABLE %1$s, %1$s_point".formatted(name));
     }
 
-    /// Checks that all nodes answer as release 0.6.0 does until cluster version 7 is active.
     private void stringsHintsAndRestrict(Client a, Client b) throws SQLException {
-        boolean isActive = !a.column("SHOW NODES", "cluster_version").contains("6");
         String name = newName();
         a.run(
                 "CREATE TABLE %s (id int PRIMARY KEY, body text) WITH (fillfactor = 70)"
                         .formatted(name),
                 "CREATE INDEX %1$s_body ON %1$s (body) WITH (fillfactor = 80)".formatted(name));
-        expect(
-                a.sqlState("SET standard_conforming_strings = off"),
-                isActive ? Client.SUCCESS : "0A000");
+        a.run("SET standard_conforming_strings = off");
         a.run("INSERT INTO %s VALUES (1, 'a\\tb')".formatted(name));
-        assertThat(b.value("SELECT body FROM " + name)).isEqualTo(isActive ? "a\tb" : "a\\tb");
+        assertThat(b.value("SELECT body FROM " + name)).isEqualTo("a\tb");
         String options =
                 "SELECT string_agg(o, ' ' ORDER BY o) FROM pg_class, unnest(reloptions) o WHERE relname IN ('%1$s', '%1$s_body')"
                         .formatted(name);
-        assertThat(b.value(options)).isEqualTo(isActive ? "fillfactor=70 fillfactor=80" : "null");
+        assertThat(b.value(options)).isEqualTo("fillfactor=70 fillfactor=80");
         b.run("DROP TABLE " + name, "CREATE DATABASE %s POSTGRES_VERSION 18".formatted(name));
         for (String url : urls) {
             try (Client client = new Client(url.replace("/quorate?", "/" + name + "?"))) {
@@ -380,9 +376,7 @@ final class Traffic {
                         "CREATE UNIQUE INDEX IF NOT EXISTS parent_id ON parent (id)",
                         "CREATE TABLE IF NOT EXISTS child (id int REFERENCES parent (id) ON DELETE RESTRICT)",
                         "INSERT INTO child VALUES (1)");
-                expect(
-                        client.sqlState("DELETE FROM parent WHERE id = 1"),
-                        isActive ? "23001" : "23503");
+                expect(client.sqlState("DELETE FROM parent WHERE id = 1"), "23001");
             }
         }
         b.run("DROP DATABASE %s WITH (FORCE)".formatted(name));
