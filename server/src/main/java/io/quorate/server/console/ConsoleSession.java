@@ -7,8 +7,10 @@ import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.internal.login.InternalClient;
+import io.quorate.tools.CommandSessions;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,6 @@ final class ConsoleSession implements AutoCloseable {
     private static final Map<String, String> SETTINGS =
             Map.of(
                     "application_name", "quorate console",
-                    "search_path", "pg_catalog, public",
                     "statement_timeout", "10s",
                     "default_transaction_isolation", "read committed",
                     "default_transaction_read_only", "on");
@@ -52,7 +53,9 @@ final class ConsoleSession implements AutoCloseable {
     }
 
     private ConsoleSession(QuorateSql engine, Logins.Login login, Browser browser) {
-        session = engine.openForMonitoring(login.user(), login.database(), SETTINGS, browser);
+        Map<String, String> settings = new HashMap<>(SETTINGS);
+        settings.putAll(CommandSessions.SETTINGS);
+        session = engine.openForMonitoring(login.user(), login.database(), settings, browser);
     }
 
     /// Opens a session that reads only the nodes' history, statistics and traces, and so needs no

@@ -4,6 +4,7 @@ import io.quorate.server.security.ClientTlsFactory;
 import io.quorate.server.security.NodeCertificates;
 import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.DrainWire;
+import io.quorate.tools.CommandSessions;
 import io.quorate.tools.ConnectionUrl;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +70,10 @@ public final class ClusterOptions {
         if (!parameters.isEmpty()) {
             jdbc += (jdbc.contains("?") ? "&" : "?") + parameters;
         }
-        return Connections.open(ConnectionUrl.completed(jdbc, System.getenv()), properties);
+        String completed = ConnectionUrl.completed(jdbc, System.getenv());
+        return CommandSessions.open(
+                () -> Connections.open(completed, properties),
+                Connections.optionsOf(completed).options().getOrDefault("options", ""));
     }
 
     /// For a command that spreads its work over the nodes. Each URL holds the password.

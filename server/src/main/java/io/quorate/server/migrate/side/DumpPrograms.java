@@ -2,6 +2,7 @@ package io.quorate.server.migrate.side;
 
 import io.quorate.server.subscription.RootCertificates;
 import io.quorate.sql.internal.replication.ConnectionString;
+import io.quorate.tools.CommandSessions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -50,8 +51,7 @@ public record DumpPrograms(@Nullable Path directory) {
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("PG"));
         environment.put("PGPASSWORD", options.getOrDefault("password", ""));
-        environment.put(
-                "PGOPTIONS", settings + " -c standard_conforming_strings=on -c TimeZone=UTC");
+        environment.put("PGOPTIONS", CommandSessions.startupOptions(settings) + " -c TimeZone=UTC");
         Path errors = Files.createTempFile("quorate-migrate", ".log");
         Path service = Files.createTempFile("quorate-migrate", ".conf");
         // With a pipe, a frozen command would stall the program while that holds its locks.
@@ -77,7 +77,8 @@ public record DumpPrograms(@Nullable Path directory) {
             String message = String.valueOf(failure.getMessage());
             String advice =
                     message.contains("unsupported startup parameter")
-                            ? "The address leads to a connection pooler. " + PoolerCheck.ADVICE
+                            ? "The address leads to a connection pooler. "
+                                    + CommandSessions.POOLER_ADVICE
                             : program
                                     + " must be at least as new as the source; --pg-bin names its directory.";
             throw new IOException(message + "\n" + advice, failure);

@@ -4,6 +4,7 @@ import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.replication.DefaultTimeZone;
 import io.quorate.sql.internal.replication.LockLease;
 import io.quorate.sql.internal.replication.MigrationNames;
+import io.quorate.tools.CommandSessions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -31,8 +32,7 @@ public final class SqlClient implements AutoCloseable {
     private static final String SETTINGS =
             """
             SET statement_timeout = 0; SET synchronize_seqscans = off; SET jit = off; SET idle_in_transaction_session_timeout = 0;
-            SET search_path = pg_catalog; SET standard_conforming_strings = on; SET row_security = off;
-            SET default_transaction_read_only = off; SET quorate_migrate.maintenance = on;
+            SET row_security = off; SET default_transaction_read_only = off; SET quorate_migrate.maintenance = on;
             SET default_transaction_isolation = 'read committed';
             SET TimeZone = 'UTC'; SET IntervalStyle = postgres; SET extra_float_digits = 3; SET bytea_output = hex;
             SET lc_monetary = 'C'; SET client_min_messages = notice;
@@ -64,9 +64,12 @@ public final class SqlClient implements AutoCloseable {
         properties.setProperty(
                 "preferQueryMode",
                 properties.containsKey("replication") ? "simple" : "extendedForPrepared");
-        SqlClient client = new SqlClient(Connections.open(url, properties), lockWaitMillis > 0);
+        Connection connection =
+                CommandSessions.open(
+                        () -> Connections.open(url, properties),
+                        properties.getProperty("options", ""));
+        SqlClient client = new SqlClient(connection, lockWaitMillis > 0);
         try {
-            PoolerCheck.requireOwnSession(client.connection, url, properties);
             client.execute("SET lock_timeout = " + lockWaitMillis + "; " + SETTINGS);
             if (client.hasLease) {
                 client.execute(LockLease.OF_SESSION);
