@@ -32,6 +32,7 @@ public enum ClusterFeature {
     BACKSLASH_STRINGS(7, "standard_conforming_strings = off"),
     STORAGE_HINTS(7, "a storage parameter that is only shown"),
     RESTRICT_VIOLATION(7, "the error code of a RESTRICT action"),
+    UNCHANGED_VALUES(8, "a logged update without the long values that it keeps"),
     ;
 
     private final int since;
