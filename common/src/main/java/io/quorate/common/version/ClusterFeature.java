@@ -33,6 +33,7 @@ public enum ClusterFeature {
     STORAGE_HINTS(7, "a storage parameter that is only shown"),
     RESTRICT_VIOLATION(7, "the error code of a RESTRICT action"),
     UNCHANGED_VALUES(8, "a logged update without the long values that it keeps"),
+    LATER_NAMES(8, "an object with the name of a built-in"),
     ;
 
     private final int since;
