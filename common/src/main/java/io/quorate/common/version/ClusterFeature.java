@@ -34,6 +34,8 @@ public enum ClusterFeature {
     RESTRICT_VIOLATION(7, "the error code of a RESTRICT action"),
     UNCHANGED_VALUES(8, "a logged update without the long values that it keeps"),
     LATER_NAMES(8, "an object with the name of a built-in"),
+    WEIGHTED_SAMPLES(8, "a sample of a build's keys that has a weight"),
+    COUNTED_RESUMPTIONS(8, "a count of how often an index job was resumed"),
     ;
 
     private final int since;
