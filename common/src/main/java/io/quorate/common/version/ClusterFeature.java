@@ -36,6 +36,8 @@ public enum ClusterFeature {
     LATER_NAMES(8, "an object with the name of a built-in"),
     WEIGHTED_SAMPLES(8, "a sample of a build's keys that has a weight"),
     COUNTED_RESUMPTIONS(8, "a count of how often an index job was resumed"),
+    OWNED_CHANGES(8, "a record of DROP OWNED and REASSIGN OWNED for FLASHBACK"),
+    BACKUP_ORIGIN(8, "a backup that names its cluster"),
     ;
 
     private final int since;
