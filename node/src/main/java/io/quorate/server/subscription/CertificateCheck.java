@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// reached by `hostaddr`. The driver calls it after it has verified the chain, and before it sends a password.
 public final class CertificateCheck implements HostnameVerifier {
     private static final Logger log = LoggerFactory.getLogger(CertificateCheck.class);
-    private static final String TARGET = "quorateTarget";
+    static final String TARGET = "quorateTarget";
     private static final String VERIFY_FULL = "verify-full";
 
     private final ConnectionString target;

@@ -25,7 +25,7 @@ import org.postgresql.PGConnection;
 /// Gives the options of libpq their meaning in the JDBC driver, for subscriptions and commands.
 public final class Connections {
     /// The parameter in which [#translated] keeps the options as they were given.
-    private static final String GIVEN = "quorateGiven";
+    static final String GIVEN = "quorateGiven";
 
     private static final String CANNOT_CONNECT = "08001";
 
@@ -47,6 +47,7 @@ public final class Connections {
     /// Adds to a JDBC URL the driver's parameters for the options of libpq among its own.
     public static String translated(String url, Map<String, String> environment) {
         Properties present = parse(url, null);
+        UrlParameters.check(url);
         ConnectionString given = optionsOf(present);
         ConnectionString target = ConnectionFiles.resolve(given, environment);
         Properties wanted = properties(target, environment);

@@ -263,7 +263,13 @@ public record ConnectionString(Map<String, String> options) {
                 : URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    private static void check(String name, String value) {
+    /// Returns the names of the supported options.
+    public static Set<String> optionNames() {
+        return KNOWN.keySet();
+    }
+
+    /// Throws 42601 for an unsupported option or value.
+    public static void check(String name, String value) {
         String pattern = KNOWN.get(name);
         if (pattern == null) {
             Set<String> supported = new TreeSet<>(KNOWN.keySet());
