@@ -14,11 +14,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
 
 /// Validates certificate chains against a file of authorities. Thread-safe.
 ///
-/// Java takes the dates and constraints of a trust anchor on trust, whereas OpenSSL checks them.
+/// Java ignores the dates, constraints and usages of a trust anchor, whereas OpenSSL checks them.
 /// So each chain gets as its anchors only those authorities that may sign it now, and whose own
 /// issuers in the file may too. An authority whose issuer is not in the file counts as a root.
 final class AuthorityTrust implements X509TrustManager {
@@ -41,14 +42,16 @@ final class AuthorityTrust implements X509TrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String type)
             throws CertificateException {
         List<X509Certificate> path = belowAuthorities(chain);
-        trustFor(path).checkClientTrusted(path.toArray(X509Certificate[]::new), type);
+        trustFor(path, KeyPurposeId.id_kp_clientAuth)
+                .checkClientTrusted(path.toArray(X509Certificate[]::new), type);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)
             throws CertificateException {
         List<X509Certificate> path = belowAuthorities(chain);
-        trustFor(path).checkServerTrusted(path.toArray(X509Certificate[]::new), type);
+        trustFor(path, KeyPurposeId.id_kp_serverAuth)
+                .checkServerTrusted(path.toArray(X509Certificate[]::new), type);
     }
 
     @Override
@@ -65,12 +68,13 @@ final class AuthorityTrust implements X509TrustManager {
     }
 
     /// Returns Java's validator with the authorities that may sign the path as its anchors.
-    private X509TrustManager trustFor(List<X509Certificate> path) throws CertificateException {
+    private X509TrustManager trustFor(List<X509Certificate> path, KeyPurposeId purpose)
+            throws CertificateException {
         List<X509Certificate> anchors = new ArrayList<>();
         String reason = "no trusted authority has issued the certificate";
         for (X509Certificate authority : issuers.keySet()) {
             if (path.stream().anyMatch(each -> mayEndAt(each, authority))) {
-                String objection = objectionOf(authority, path);
+                String objection = objectionOf(authority, path, purpose);
                 if (objection == null) {
                     anchors.add(authority);
                 } else {
@@ -103,7 +107,8 @@ final class AuthorityTrust implements X509TrustManager {
     /// Returns why an authority, or every issuer of it, may not sign the path; null if it may.
     ///
     /// @param path begins with the peer's certificate, which may be the authority itself
-    private @Nullable String objectionOf(X509Certificate authority, List<X509Certificate> path)
+    private @Nullable String objectionOf(
+            X509Certificate authority, List<X509Certificate> path, KeyPurposeId purpose)
             throws CertificateException {
         String name = "the authority " + authority.getSubjectX500Principal();
         try {
@@ -125,10 +130,17 @@ final class AuthorityTrust implements X509TrustManager {
             }
             extended.add(authority);
         }
+        for (X509Certificate signer : extended.subList(1, extended.size())) {
+            List<String> purposes = signer.getExtendedKeyUsage();
+            if (purposes != null && !purposes.contains(purpose.getId())) {
+                return "the extended key usage of the authority %s lacks %s"
+                        .formatted(signer.getSubjectX500Principal(), purpose.getId());
+            }
+        }
         String objection = null;
         for (X509Certificate issuer : issuers.getOrDefault(authority, List.of())) {
             if (!extended.contains(issuer)) {
-                objection = objectionOf(issuer, extended);
+                objection = objectionOf(issuer, extended, purpose);
                 if (objection == null) {
                     break;
                 }

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralSubtree;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.NameConstraints;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
@@ -85,6 +87,30 @@ final class AuthorityTrustTest {
         Issued tooDeep = issue("O=shop,CN=deep", below, VALID, authority(0));
         assertThat(admits(List.of(root), issue("O=shop,CN=ann", tooDeep, VALID), tooDeep, below))
                 .isFalse();
+    }
+
+    @Test
+    void everyAuthorityOfAChainMustBeMeantForClients() throws Exception {
+        for (KeyPurposeId purpose :
+                List.of(
+                        KeyPurposeId.id_kp_clientAuth,
+                        KeyPurposeId.id_kp_serverAuth,
+                        KeyPurposeId.anyExtendedKeyUsage)) {
+            Extension usage =
+                    Extension.create(
+                            Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
+            Issued limited = issue("CN=limited", null, VALID, authority(5), usage);
+            Issued below = issue("CN=below", limited, VALID, authority(0));
+            Issued root = issue("CN=root", null, VALID, authority(5));
+            Issued sent = issue("CN=sent", root, VALID, authority(0), usage);
+            assertThat(
+                            List.of(
+                                    admits(List.of(limited), issue("CN=ann", limited, VALID)),
+                                    admits(List.of(limited, below), issue("CN=ann", below, VALID)),
+                                    admits(List.of(root), issue("CN=ann", sent, VALID), sent)))
+                    .as("%s", purpose)
+                    .containsOnly(purpose.equals(KeyPurposeId.id_kp_clientAuth));
+        }
     }
 
     @Test
