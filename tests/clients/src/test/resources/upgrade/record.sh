@@ -27,7 +27,10 @@ start() {
 stop() { kill "-$1" "$server"; wait "$server" || true; server=; }
 backup=(true)
 if [[ $("$@" --help) == *backup* ]]; then backup=("$@" backup "$backups" --url "postgresql://127.0.0.1:$port"); fi
-if [ -f "$fixture/backup.key" ]; then backup+=(--backup-key-file "$fixture/backup.key"); fi
+if [ -f "$fixture/backup.key" ]; then
+    chmod 600 "$fixture/backup.key"
+    backup+=(--backup-key-file "$fixture/backup.key")
+fi
 
 start "$@"
 sql -f "$fixture/flushed.sql"

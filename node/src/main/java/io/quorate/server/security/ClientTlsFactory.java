@@ -1,5 +1,7 @@
 package io.quorate.server.security;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.internal.ClientSecurity;
 import java.io.Console;
 import java.io.IOException;
@@ -55,9 +57,23 @@ public final class ClientTlsFactory extends LibPQFactory {
     /// Names this factory in the driver's properties of a connection that has a client certificate.
     /// The driver itself reads a PKCS#12 file.
     public static void addIfNeeded(Properties properties) {
-        if ((properties.containsKey("sslcert") || Files.exists(inHome("postgresql.crt")))
-                && !properties.getProperty("sslkey", "").matches("(?is).*\\.(p12|pfx)")) {
+        String key = properties.getProperty("sslkey", "");
+        if (key.matches("(?is).*\\.(p12|pfx)")) {
+            requirePrivateIfPresent(Path.of(key));
+        } else if (properties.containsKey("sslcert") || Files.exists(inHome("postgresql.crt"))) {
             properties.setProperty("sslfactory", ClientTlsFactory.class.getName());
+        }
+    }
+
+    private static void requirePrivateIfPresent(Path file) {
+        try {
+            if (Files.exists(file)) {
+                SecretFiles.requirePrivate(file);
+            }
+        } catch (IOException open) {
+            throw new QuorateException(
+                    ErrorCode.CONNECTION_FAILURE,
+                    "could not load the client certificate: " + open.getMessage());
         }
     }
 
@@ -142,7 +158,6 @@ public final class ClientTlsFactory extends LibPQFactory {
                     return null;
                 }
                 if (key == null) {
-                    PemFiles.requirePrivate(keyFile);
                     key = PemFiles.key(keyFile, chain.getFirst(), password());
                 }
                 return ALIAS;

@@ -5,7 +5,8 @@ import io.quorate.sql.internal.login.ClientOrigin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -148,12 +149,16 @@ public final class NodeCertificates implements Supplier<SSLContext>, ServedCerti
     private String stamp(String name) {
         try {
             Path file = directory.resolve(name);
-            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
             return attributes.fileKey()
                     + " "
                     + attributes.lastModifiedTime()
                     + " "
                     + attributes.size()
+                    + " "
+                    + PosixFilePermissions.toString(attributes.permissions())
+                    + " "
+                    + attributes.owner()
                     + " "
                     + Files.isReadable(file);
         } catch (IOException unreadable) {

@@ -35,7 +35,8 @@ import org.bouncycastle.util.encoders.DecoderException;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemWriter;
 
-/// Certificates and private keys in PEM files. Errors name the file and never quote it.
+/// Certificates and private keys in PEM files. A key is read only from a private file. Errors name
+/// the file and never quote it.
 final class PemFiles {
     private PemFiles() {}
 
@@ -82,7 +83,7 @@ final class PemFiles {
     /// @param password empty for none
     static PrivateKey key(Path file, X509Certificate certificate, String password)
             throws IOException {
-        byte[] content = Files.readAllBytes(file);
+        byte[] content = readKey(file);
         String notTheKey =
                 password.isEmpty()
                         ? " does not hold the unencrypted private key of its certificate"
@@ -109,7 +110,7 @@ final class PemFiles {
 
     /// Whether a file holds a key that needs a password.
     static boolean isEncrypted(Path file, X509Certificate certificate) throws IOException {
-        byte[] content = Files.readAllBytes(file);
+        byte[] content = readKey(file);
         try {
             return keysIn(content, certificate).stream()
                     .anyMatch(read ->
@@ -125,21 +126,12 @@ final class PemFiles {
         return isPem(content) ? objectsIn(content) : List.of(derKey(content, certificate));
     }
 
-    /// Throws if other users may read a key in PEM form. As in libpq, the group may read one that
-    /// belongs to root. The JDBC driver has taken keys in DER form with any mode.
-    static void requirePrivate(Path file) throws IOException {
+    private static byte[] readKey(Path file) throws IOException {
+        SecretFiles.requirePrivate(file);
         if (!Files.isRegularFile(file)) {
             throw new IOException(file + " is not a regular file");
         }
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                && isPem(Files.readAllBytes(file))
-                && !PosixFilePermissions.toString(Files.getPosixFilePermissions(file))
-                        .matches(
-                                Files.getOwner(file).getName().equals("root")
-                                        ? "....-----"
-                                        : "...------")) {
-            throw new IOException(file + " is open to other users; give it the mode 0600");
-        }
+        return Files.readAllBytes(file);
     }
 
     private static boolean isPem(byte[] content) {

@@ -1,10 +1,12 @@
 package io.quorate.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,6 +79,16 @@ public final class ClientTlsFactoryTest {
         assertThat(loadKey()).isNull();
         properties.setProperty("sslkey", directory.resolve("client.key").toString());
         assertThat(loadKey()).isEqualTo(key);
+    }
+
+    @Test
+    void aKeyThatOtherUsersCanReadIsRefusedInEveryForm() throws IOException {
+        Path file = directory.resolve("client.pk8");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThat(loadKey()).isNull();
+        properties.setProperty("sslkey", Files.move(file, directory.resolve("a.p12")).toString());
+        assertThatThrownBy(() -> ClientTlsFactory.addIfNeeded(properties))
+                .hasMessageContaining("a.p12 is open to other users");
     }
 
     private @Nullable PrivateKey loadKey() {

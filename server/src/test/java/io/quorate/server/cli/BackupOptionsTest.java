@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,7 @@ final class BackupOptionsTest {
 
     @Test
     void wrongFilesAreNamedByTheirLine() throws IOException {
+        createFile("rw-------");
         Files.writeString(directory.resolve("file"), "# comment\n" + SECRET + "\n");
         assertThat(error(CHECK + "s3://bucket" + S3))
                 .contains("file:2: expected AWS_ACCESS_KEY_ID");
@@ -58,6 +60,14 @@ final class BackupOptionsTest {
         assertThat(error(CHECK + "s3://bucket" + S3)).contains("S3 needs AWS_ACCESS_KEY_ID");
         Files.writeString(directory.resolve("file"), "");
         assertThat(error(CHECK + "DIR --backup-key-file DIR/file")).contains("expected a key");
+    }
+
+    @Test
+    void filesThatOtherUsersCanReadAreRefused() throws IOException {
+        createFile("rw-r--r--");
+        assertThat(error(CHECK + "s3://bucket" + S3)).contains("file is open to other users");
+        assertThat(error(CHECK + "DIR --backup-key-file DIR/file"))
+                .contains("file is open to other users");
     }
 
     @Test
@@ -77,6 +87,11 @@ final class BackupOptionsTest {
         assertThat(error("restore DIR --schema s")).contains("need --database");
         assertThat(error("restore DIR --database d --table a --table b --as c"))
                 .contains("--as takes a single");
+    }
+
+    private void createFile(String mode) throws IOException {
+        Files.setPosixFilePermissions(
+                Files.createFile(directory.resolve("file")), PosixFilePermissions.fromString(mode));
     }
 
     private String error(String command) {

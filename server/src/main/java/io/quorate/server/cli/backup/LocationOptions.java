@@ -8,6 +8,7 @@ import io.quorate.server.backup.storage.S3Address;
 import io.quorate.server.backup.storage.S3Credentials;
 import io.quorate.server.backup.storage.S3Identity;
 import io.quorate.server.backup.storage.S3Storage;
+import io.quorate.server.security.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -67,7 +68,7 @@ final class LocationOptions {
     ///
     /// @param location a directory or an s3:// URL
     BackupLocation open(String location) throws IOException {
-        BackupKeys keys = keyFile == null ? BackupKeys.NONE : BackupKeys.read(keyFile);
+        BackupKeys keys = keyFile == null ? BackupKeys.NONE : BackupKeys.read(secret(keyFile));
         if (!location.matches("(?s)[a-zA-Z][a-zA-Z0-9+]+://.*")) {
             if (hasS3Option()) {
                 throw new IllegalArgumentException(
@@ -95,7 +96,7 @@ final class LocationOptions {
         if (!usesProviders) {
             return credentialsFile == null
                     ? S3Credentials.of(System.getenv())
-                    : S3Credentials.read(credentialsFile);
+                    : S3Credentials.read(secret(credentialsFile));
         }
         if (credentialsFile != null) {
             throw new IllegalArgumentException(
@@ -105,6 +106,12 @@ final class LocationOptions {
             provided = ProvidedCredentials.ofDefaultChain();
         }
         return provided;
+    }
+
+    /// Returns a file of secrets, or throws if it is open to other users.
+    private static Path secret(Path file) throws IOException {
+        SecretFiles.requirePrivate(file);
+        return file;
     }
 
     private boolean hasS3Option() {

@@ -252,12 +252,11 @@ class UpgradeTest {
     void encryptedBackupIsRestored(Path fixture, @TempDir Path data, @TempDir Path backups)
             throws Exception {
         unpack(fixture.resolve("backup.zip"), backups);
+        // Git keeps no private modes, and a temporary file has one.
+        Path key = Files.createTempFile(data, "backup", ".key");
+        Files.write(key, Files.readAllBytes(fixture.resolve("backup.key")));
         try (LocalCluster cluster = start(data)) {
-            command(
-                    "restore",
-                    backups,
-                    cluster,
-                    "--backup-key-file=" + fixture.resolve("backup.key"));
+            command("restore", backups, cluster, "--backup-key-file=" + key);
             servesLaterFixture(fixture, cluster);
             checksDatabases(cluster);
         }

@@ -31,6 +31,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,6 +87,10 @@ final class S3BackupTest {
         Files.write(
                 directory.resolve("credentials"),
                 CREDENTIALS.entrySet().stream().map(Object::toString).toList());
+        for (String secret : List.of("key", "credentials")) {
+            Files.setPosixFilePermissions(
+                    directory.resolve(secret), PosixFilePermissions.fromString("rw-------"));
+        }
     }
 
     @AfterEach
