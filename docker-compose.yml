@@ -1,4 +1,5 @@
-# Three nodes as three containers, with TLS: QUORATE_PASSWORD='…' docker compose up
+# Three nodes as three containers, with TLS and a password: docker compose up
+# Unless QUORATE_PASSWORD is set, the password is random: docker compose exec n1 cat /etc/quorate/certs/password
 # Then: psql -h 127.0.0.1 -p 5433 -U quorate (docs/reference/operations/install.md shows how to verify the certificate)
 x-node: &node
   build: .
@@ -6,7 +7,16 @@ x-node: &node
   restart: unless-stopped
   stop_grace_period: 30s
   mem_limit: ${QUORATE_MEMORY:-3g}
+  entrypoint:
+    - bash
+    - -ec
+    - |
+      QUORATE_PASSWORD=$${QUORATE_PASSWORD:-$$(cat /etc/quorate/certs/password)}
+      export QUORATE_PASSWORD
+      exec quorate "$$@"
+    - quorate
   environment:
+    PGPASSFILE: /etc/quorate/certs/pgpass # for psql and quorate under `docker compose exec`
     QUORATE_GC: ${QUORATE_GC:-}
     QUORATE_HOLD_VERSION: ${QUORATE_HOLD_VERSION:-}
     QUORATE_LOG: ${QUORATE_LOG:-warn}
@@ -67,11 +77,34 @@ services:
       certificates:
         condition: service_completed_successfully
   # Makes the certificate authority once, and a new node certificate each time. The nodes cannot read the authority's key.
+  # The first run also generates a password. If QUORATE_PASSWORD is set, it leaves an empty file, so that no later run generates one.
   certificates:
     build: .
     pull_policy: build
     network_mode: none
-    command: ["cert", "--ca", "/etc/quorate/ca", "--out", "/etc/quorate/certs", "n1", "n2", "n3"]
+    environment:
+      QUORATE_PASSWORD: ${QUORATE_PASSWORD:-}
+    entrypoint:
+      - bash
+      - -ec
+      - |
+        quorate cert --ca /etc/quorate/ca --out /etc/quorate/certs n1 n2 n3
+        cd /etc/quorate/certs
+        umask 077
+        if [ ! -e password ]; then
+          : >password.new
+          if [ -z "$$QUORATE_PASSWORD" ]; then
+            random=$$(od -An -N16 -tx1 /dev/urandom)
+            echo "$${random// /}" >password.new
+            echo "*:*:*:quorate:$${random// /}" >pgpass
+          fi
+          sync password.new
+          mv password.new password
+        fi
+        if [ -s password ]; then
+          echo "Unless it had another before, the user quorate has a generated password. To read it, run:"
+          echo "  docker compose exec n1 cat /etc/quorate/certs/password"
+        fi
     healthcheck:
       disable: true
     volumes: ["ca:/etc/quorate/ca", "certs:/etc/quorate/certs"]

@@ -2,6 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.security.SecretFiles;
 import io.quorate.tools.bank.cluster.FreePorts;
 import io.quorate.tools.bank.cluster.JdbcUrls;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /// Runs the services of `docker-compose.yml` without Docker: their commands go to the image's entry point, the launcher
@@ -25,30 +28,29 @@ final class ComposeFileIT {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final String VOLUME = "/var/lib/quorate";
     private static final String TLS_FILES = "/etc/quorate/";
-    private static final String PASSWORD = "correct-horse";
 
-    @Test
-    void servicesFormASecureCluster(@TempDir Path directory) throws IOException, SQLException {
+    /// @param given the value of `QUORATE_PASSWORD`
+    @ParameterizedTest
+    @ValueSource(strings = {"", "correct-horse"})
+    void servicesFormASecureCluster(String given, @TempDir Path directory)
+            throws IOException, SQLException {
         assertThat(dockerfile("ENTRYPOINT (.*)")).isEqualTo("[\"/opt/quorate/bin/quorate\"]");
         Map<String, String> environment =
                 Map.of(
                         "QUORATE_HEAP",
                         dockerfile("ENV QUORATE_HEAP=(\\S+)"),
                         "QUORATE_PASSWORD",
-                        PASSWORD);
+                        given);
         Installation installation = new Installation(directory);
+        installation.addTools("cat", "mv", "od", "sync");
         List<Integer> ports = FreePorts.take(2 * NODES.size());
         List<String> urls = new ArrayList<>();
         List<Subprocess> processes = new ArrayList<>();
         try {
-            String[] cert =
-                    list("certificates", "command").stream()
-                            .map(word -> word.replace(TLS_FILES, ""))
-                            .toArray(String[]::new);
-            Subprocess.run(0, installation.quorate(Map.of(), cert));
+            String password = makeSecrets(installation, given);
             String login =
                     "&sslmode=verify-full&channelBinding=require&password="
-                            + PASSWORD
+                            + password
                             + "&sslrootcert="
                             + URLEncoder.encode(
                                     installation
@@ -59,11 +61,10 @@ final class ComposeFileIT {
             for (String node : NODES) {
                 int pgPort = ports.get(NODES.size() + urls.size());
                 urls.add(JdbcUrls.ofLoopbackPort(pgPort) + login);
-                String[] command =
-                        list(node, "command").stream()
-                                .map(word -> localize(word, node, ports, pgPort))
-                                .toArray(String[]::new);
-                ProcessBuilder builder = installation.quorate(environment, command);
+                ProcessBuilder builder = entrypoint(installation, node, environment);
+                list(node, "command")
+                        .forEach(
+                                word -> builder.command().add(localize(word, node, ports, pgPort)));
                 builder.environment().merge("QUORATE_JAVA_OPTS", " -XX:MaxRAM=2g", String::concat);
                 processes.add(new Subprocess(builder));
             }
@@ -76,17 +77,16 @@ final class ComposeFileIT {
                 assertThat(Sql.longs(url, "SELECT id FROM t")).containsExactly(42L);
             }
             String[] status = {"status", "--url", "postgresql://127.0.0.1:" + ports.getLast()};
-            assertThat(
-                            Subprocess.run(
-                                    0,
-                                    installation.quorate(Map.of("PGPASSWORD", PASSWORD), status)))
+            Map<String, String> inContainer =
+                    Map.of("QUORATE_PASSWORD", given, "PGPASSFILE", "certs/pgpass");
+            assertThat(Subprocess.run(0, installation.quorate(inContainer, status)))
                     .contains("of 3 members live");
             assertThat(
                             Subprocess.run(
                                     1, installation.quorate(Map.of("PGPASSWORD", "wrong"), status)))
                     .contains("password authentication failed");
             processes.forEach(
-                    process -> assertThat(process.awaitOutput("serves")).doesNotContain(PASSWORD));
+                    process -> assertThat(process.awaitOutput("serves")).doesNotContain(password));
         } finally {
             for (Subprocess process : processes) {
                 process.close();
@@ -121,13 +121,46 @@ final class ComposeFileIT {
         assertThat(list("init", "entrypoint").getLast()).contains(">" + VOLUME + "/bootstrapped");
     }
 
+    /// Runs the service `certificates` as two calls of `up` do, and returns the superuser's password.
+    private static String makeSecrets(Installation installation, String given) throws IOException {
+        Path file = installation.workingDirectory.resolve("certs/password");
+        String output =
+                Subprocess.run(
+                        0,
+                        entrypoint(
+                                installation, "certificates", Map.of("QUORATE_PASSWORD", given)));
+        String generated = Files.readString(file).strip();
+        assertThat(generated).matches(given.isEmpty() ? "\\p{XDigit}{32}" : "");
+        assertThat(output.contains("docker compose exec n1 cat")).isEqualTo(given.isEmpty());
+        assertThat(output).doesNotContain(given + generated);
+        SecretFiles.requirePrivate(file);
+
+        Subprocess.run(0, entrypoint(installation, "certificates", Map.of("QUORATE_PASSWORD", "")));
+        assertThat(Files.readString(file).strip()).isEqualTo(generated);
+        return given + generated;
+    }
+
     /// Runs the script of the service `init` until it becomes idle.
     private static String init(Installation installation, List<Integer> ports) throws IOException {
-        ProcessBuilder builder = installation.quorate(Map.of());
-        Path bash = Path.of(builder.command().removeLast()).resolveSibling("bash");
-        String script = list("init", "entrypoint").getLast().replace("exec sleep infinity", "");
-        builder.command().addAll(List.of(bash.toString(), "-ec", localize(script, ".", ports, 0)));
+        ProcessBuilder builder = entrypoint(installation, "init", Map.of());
+        String script = builder.command().removeLast().replace("exec sleep infinity", "");
+        builder.command().add(localize(script, ".", ports, 0));
         return Subprocess.run(0, builder);
+    }
+
+    /// Returns the command of a service whose entry point is a script for bash.
+    private static ProcessBuilder entrypoint(
+            Installation installation, String service, Map<String, String> environment)
+            throws IOException {
+        ProcessBuilder builder = installation.quorate(environment);
+        List<String> words = list(service, "entrypoint");
+        Path launcher = Path.of(builder.command().removeLast());
+        builder.command().add(launcher.resolveSibling(words.getFirst()).toString());
+        words.stream()
+                .skip(1)
+                .map(word -> word.replace("$$", "$").replace(TLS_FILES, ""))
+                .forEach(builder.command()::add);
+        return builder;
     }
 
     private static Map<String, Map<String, String>> after(String service) {

@@ -38,10 +38,7 @@ final class Installation {
         Files.createSymbolicLink(runtime.resolve("release"), JDK.resolve("release"));
 
         bin = Files.createDirectory(directory.resolve("bin"));
-        for (String tool : List.of("bash", "dirname", "readlink", "sed", "grep")) {
-            Path found = Path.of(Subprocess.run("sh", "-c", "command -v " + tool).strip());
-            Files.createSymbolicLink(bin.resolve(tool), found);
-        }
+        addTools("bash", "dirname", "readlink", "sed", "grep");
         Files.createSymbolicLink(directory.resolve("current"), home);
         Files.createSymbolicLink(bin.resolve("quorate"), Path.of("../current/bin/quorate"));
 
@@ -54,6 +51,14 @@ final class Installation {
             launcher.addAll(List.of("setpriv", "--reuid=10001", "--regid=10001", "--clear-groups"));
         }
         launcher.add(bin.resolve("quorate").toString());
+    }
+
+    /// Puts programs of this machine on the installation's `PATH`.
+    void addTools(String... tools) throws IOException {
+        for (String tool : tools) {
+            Path found = Path.of(Subprocess.run("sh", "-c", "command -v " + tool).strip());
+            Files.createSymbolicLink(bin.resolve(tool), found);
+        }
     }
 
     ProcessBuilder quorate(Map<String, String> environment, String... arguments) {
