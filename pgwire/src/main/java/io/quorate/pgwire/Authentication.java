@@ -58,9 +58,7 @@ final class Authentication {
     /// password. Throws what the client is refused with.
     boolean run(LoginAttempt attempt, ReplyWriter reply) {
         ClientOrigin origin = attempt.origin();
-        if (!origin.isEncrypted()
-                && offeredTls != null
-                && !offeredTls.plaintext().admits(origin.address())) {
+        if (!origin.isEncrypted() && offeredTls != null && !offeredTls.plaintext().admits(origin)) {
             throw new QuorateException(
                             ErrorCode.INVALID_AUTHORIZATION_SPECIFICATION,
                             "this node accepts only TLS connections from your address")

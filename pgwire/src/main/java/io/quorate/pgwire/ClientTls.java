@@ -1,9 +1,8 @@
 package io.quorate.pgwire;
 
-import java.net.InetSocketAddress;
+import io.quorate.sql.internal.login.ClientOrigin;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import org.jspecify.annotations.Nullable;
 
 /// How a server offers TLS to its clients.
 ///
@@ -15,10 +14,11 @@ public record ClientTls(Supplier<SSLContext> contexts, Plaintext plaintext) {
         LOOPBACK,
         ANY;
 
-        boolean admits(@Nullable InetSocketAddress client) {
+        /// Whether this client may log in without TLS.
+        public boolean admits(ClientOrigin client) {
             return switch (this) {
                 case NONE -> false;
-                case LOOPBACK -> client != null && client.getAddress().isLoopbackAddress();
+                case LOOPBACK -> client.isLoopback();
                 case ANY -> true;
             };
         }

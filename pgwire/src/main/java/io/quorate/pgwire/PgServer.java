@@ -51,30 +51,27 @@ public final class PgServer implements AutoCloseable {
 
     /// Binds to the address (port 0: any) and begins to accept. Throws
     /// [java.net.BindException] when the port is taken.
-    public static PgServer start(Env env, SqlEngine engine, InetSocketAddress address) {
+    public static <E extends SqlEngine & LoginPath.Source> PgServer start(
+            Env env, E engine, InetSocketAddress address) {
         return start(env, engine, address, null);
     }
 
     /// @param tls null to offer none
-    public static PgServer start(
-            Env env, SqlEngine engine, InetSocketAddress address, @Nullable ClientTls tls) {
+    public static <E extends SqlEngine & LoginPath.Source> PgServer start(
+            Env env, E engine, InetSocketAddress address, @Nullable ClientTls tls) {
         return start(env, engine, address, tls, Integer.MAX_VALUE);
     }
 
     /// @param socketsMax client sockets in any state, more than `max_connections`
-    public static PgServer start(
-            Env env,
-            SqlEngine engine,
-            InetSocketAddress address,
-            @Nullable ClientTls tls,
-            int socketsMax) {
+    public static <E extends SqlEngine & LoginPath.Source> PgServer start(
+            Env env, E engine, InetSocketAddress address, @Nullable ClientTls tls, int socketsMax) {
         return start(env, engine, address, tls, socketsMax, List.of());
     }
 
     /// @param proxies the IP addresses and CIDR ranges whose connections begin with a PROXY header
-    public static PgServer start(
+    public static <E extends SqlEngine & LoginPath.Source> PgServer start(
             Env env,
-            SqlEngine engine,
+            E engine,
             InetSocketAddress address,
             @Nullable ClientTls tls,
             int socketsMax,
@@ -89,9 +86,9 @@ public final class PgServer implements AutoCloseable {
                 StartupGate.TIMEOUT);
     }
 
-    PgServer(
+    <E extends SqlEngine & LoginPath.Source> PgServer(
             Env env,
-            SqlEngine engine,
+            E engine,
             InetSocketAddress address,
             @Nullable ClientTls tls,
             int socketsMax,
@@ -105,7 +102,7 @@ public final class PgServer implements AutoCloseable {
         ClientLimits limits = engine.limits();
         heap = limits.heap();
         gate = new StartupGate(limits.connectionsMax(), loginTimeout);
-        logins = LoginPath.of(env, engine);
+        logins = engine.loginPath();
         accepted = env.metrics().counter("quorate_pgwire_connections_total");
         env.metrics().gauge("quorate_pgwire_connections_open", connections::size);
         loops = new EventLoops(env.tasks().scheduler());

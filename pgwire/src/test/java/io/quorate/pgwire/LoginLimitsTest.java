@@ -7,12 +7,15 @@ import io.quorate.common.env.NodeId;
 import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ScramVerifier;
+import io.quorate.sql.internal.login.ClientOrigin;
+import io.quorate.sql.internal.login.LoginAttempt;
 import io.quorate.sql.script.LoneNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,13 +63,34 @@ final class LoginLimitsTest {
     @Test
     void aUserWhoCannotLogInLooksLikeOneWhoCan() {
         engine.setInitialPassword("secret", false);
-        ScramVerifier real = engine.verifier(QuorateSql.SUPERUSER);
-        ScramVerifier decoy = engine.verifier("nobody");
+        ScramVerifier real = verifier(engine, QuorateSql.SUPERUSER);
+        ScramVerifier decoy = verifier(engine, "nobody");
         assertThat(decoy.iterations()).isEqualTo(real.iterations());
         assertThat(decoy.salt().length()).isEqualTo(real.salt().length());
         assertThat(decoy.matches("secret")).isFalse();
-        assertThat(node.engine().verifier("nobody")).as("on another node").isEqualTo(decoy);
-        assertThat(engine.verifier("somebody").salt()).isNotEqualTo(decoy.salt());
+        assertThat(verifier(node.engine(), "nobody")).as("on another node").isEqualTo(decoy);
+        assertThat(verifier(engine, "somebody").salt()).isNotEqualTo(decoy.salt());
+    }
+
+    /// Returns the verifier with which a remote client is challenged.
+    private static ScramVerifier verifier(QuorateSql engine, String user) {
+        ClientOrigin remote =
+                new ClientOrigin(
+                        new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 1),
+                        false,
+                        false,
+                        false,
+                        new ClientOrigin.Certificate.Absent());
+        List<ScramVerifier> asked = new ArrayList<>();
+        engine.loginPath()
+                .authenticate(
+                        new LoginAttempt(user, QuorateSql.DATABASE, remote),
+                        verifier -> {
+                            asked.add(verifier);
+                            return null;
+                        },
+                        null);
+        return asked.getFirst();
     }
 
     private static List<String> afterChallenge(PgServer server, byte[] sent) throws IOException {

@@ -367,9 +367,14 @@ public final class QuorateNode implements AutoCloseable {
         isPreparingLogins = false;
     }
 
-    /// False while anybody can log in as the first superuser.
-    public boolean superuserHasPassword() {
-        return sql.superuserHasPassword();
+    /// Whether a password or the host rules make the first superuser prove itself from everywhere.
+    public boolean superuserNeedsProof() {
+        return sql.superuserNeedsProof();
+    }
+
+    /// Sets whether remote clients may be the first superuser while it has no password.
+    public void setInsecure(boolean insecure) {
+        sql.setInsecure(insecure);
     }
 
     /// Logs the statements that take at least this long; -1 for none.

@@ -90,6 +90,7 @@ public final class ClientSecurity {
         Supplier<ClientOrigin.Certificate> certificate = channel.attr(CERTIFICATE).get();
         return new ClientOrigin(
                 ProxyProtocol.clientOf(channel),
+                ProxyProtocol.isLoopback(channel),
                 ProxyProtocol.lacksHeader(channel),
                 certificate != null,
                 certificate == null ? new ClientOrigin.Certificate.Absent() : certificate.get());

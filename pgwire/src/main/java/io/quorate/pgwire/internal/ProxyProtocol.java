@@ -36,6 +36,10 @@ public record ProxyProtocol(List<AddressRange> proxies) {
     private static final AttributeKey<InetSocketAddress> CLIENT =
             AttributeKey.valueOf("quorate.proxiedClient");
 
+    /// Set if a header relays a client without giving its IP address.
+    private static final AttributeKey<Boolean> IS_ANONYMOUS =
+            AttributeKey.valueOf("quorate.isAnonymous");
+
     /// Takes addresses and CIDR ranges. Throws [IllegalArgumentException] for anything else.
     public static ProxyProtocol from(List<String> addresses) {
         return new ProxyProtocol(addresses.stream().map(AddressRange::parse).toList());
@@ -55,6 +59,13 @@ public record ProxyProtocol(List<AddressRange> proxies) {
         return hasHeader(channel)
                 ? channel.attr(CLIENT).get()
                 : (InetSocketAddress) channel.remoteAddress();
+    }
+
+    /// Whether the client and its proxy, if it has one, are both known to be on loopback.
+    static boolean isLoopback(Channel channel) {
+        return ((InetSocketAddress) channel.remoteAddress()).getAddress().isLoopbackAddress()
+                && clientOf(channel).getAddress().isLoopbackAddress()
+                && !channel.hasAttr(IS_ANONYMOUS);
     }
 
     static boolean hasHeader(Channel channel) {
@@ -91,6 +102,9 @@ public record ProxyProtocol(List<AddressRange> proxies) {
         @Override
         protected void channelRead0(ChannelHandlerContext context, Object message) {
             if (message instanceof HAProxyMessage header) {
+                if (header.command() == HAProxyCommand.PROXY && !isTcp(header)) {
+                    context.channel().attr(IS_ANONYMOUS).set(true);
+                }
                 context.channel().attr(CLIENT).set(sourceOf(header, context.channel()));
                 context.pipeline().remove(this);
             }
@@ -98,14 +112,16 @@ public record ProxyProtocol(List<AddressRange> proxies) {
 
         /// A proxy's own checks, and its clients on Unix sockets, have the proxy's address.
         private static InetSocketAddress sourceOf(HAProxyMessage header, Channel channel) {
-            HAProxyProxiedProtocol protocol = header.proxiedProtocol();
-            boolean isTcp =
-                    protocol == HAProxyProxiedProtocol.TCP4
-                            || protocol == HAProxyProxiedProtocol.TCP6;
-            return header.command() == HAProxyCommand.PROXY && isTcp
+            return header.command() == HAProxyCommand.PROXY && isTcp(header)
                     ? new InetSocketAddress(
                             InetAddress.ofLiteral(header.sourceAddress()), header.sourcePort())
                     : (InetSocketAddress) channel.remoteAddress();
+        }
+
+        private static boolean isTcp(HAProxyMessage header) {
+            HAProxyProxiedProtocol protocol = header.proxiedProtocol();
+            return protocol == HAProxyProxiedProtocol.TCP4
+                    || protocol == HAProxyProxiedProtocol.TCP6;
         }
 
         @Override

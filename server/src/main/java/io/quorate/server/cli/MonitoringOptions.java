@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -182,22 +183,9 @@ final class MonitoringOptions {
         }
     }
 
-    /// What a port that is not on loopback exposes.
-    static List<String> warnings(@Nullable HttpPort http, boolean hasTls, boolean hasPassword) {
-        if (http == null
-                || http.address().getAddress().isLoopbackAddress()
-                || (hasTls && hasPassword)) {
-            return List.of();
-        }
-        String address = "port " + http.address().getPort();
-        return List.of(
-                hasPassword
-                        ? "console logins at "
-                                + address
-                                + " send passwords unencrypted; give --certs"
-                        : "anyone who can reach "
-                                + address
-                                + " can read the console; set QUORATE_PASSWORD");
+    /// Returns the address of the HTTP port; no entry with `--no-http`.
+    Map<Exposure.Listener, InetAddress> listeners() throws IOException {
+        return isOff ? Map.of() : Map.of(Exposure.Listener.HTTP, InetAddress.getByName(host));
     }
 
     /// 0 for any.

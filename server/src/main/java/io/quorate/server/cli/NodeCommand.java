@@ -18,10 +18,11 @@ import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.SharedHeap;
 import io.quorate.server.node.StorageConfig;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -156,14 +157,15 @@ final class NodeCommand implements Callable<Integer> {
         if (pgPort != 0 && pgAddress.equals(peerAddress)) {
             throw new IllegalStateException("--listen and --pg-port need different ports");
         }
-        NodeIdentity.Flags flags = flags(named, peerAddress);
         List<Integer> ownPorts = List.of(pgPort, peerAddress.getPort());
         monitoring.check(1, ownPorts);
         upgrade.check();
-        security.load();
+        Map<Exposure.Listener, InetAddress> listeners = new HashMap<>(monitoring.listeners());
+        listeners.put(Exposure.Listener.PEERS, peerAddress.getAddress());
+        listeners.put(Exposure.Listener.SQL, pgAddress.getAddress());
+        security.load(listeners);
+        NodeIdentity.Flags flags = flags(named, peerAddress);
         backups.load();
-        PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
-        SecurityOptions.print(security.tlsWarnings(pgAddress, peerAddress), err);
         if (fault != null) {
             FaultInjectionMarker.require(data);
         }
@@ -212,17 +214,7 @@ final class NodeCommand implements Callable<Integer> {
         node.listen(pgAddress, security.clientTls());
         Running.awaitReady(node);
         security.resetHostRulesIfAsked(node);
-        backups.start(node);
-        SecurityOptions.print(
-                SecurityOptions.passwordWarnings(pgAddress, node.superuserHasPassword()), err);
-        SecurityOptions.print(
-                MonitoringOptions.warnings(
-                        http, security.clientTls() != null, node.superuserHasPassword()),
-                err);
-        running.set(node.monitor());
-        waiting.countDown();
-        return Running.untilStopped(
-                () -> report(node, http),
+        Runnable close =
                 () -> {
                     node.resign();
                     if (http != null) {
@@ -232,7 +224,18 @@ final class NodeCommand implements Callable<Integer> {
                     addresses.close();
                     network.close();
                     monitoring.close();
-                });
+                };
+        try {
+            security.checkAccess(node, spec.commandLine().getErr());
+        } catch (IllegalStateException refused) {
+            waiting.countDown();
+            close.run();
+            throw refused;
+        }
+        backups.start(node);
+        running.set(node.monitor());
+        waiting.countDown();
+        return Running.untilStopped(() -> report(node, http), close::run);
     }
 
     private Map<NodeId, InetSocketAddress> namedPeers() {
@@ -276,7 +279,8 @@ final class NodeCommand implements Callable<Integer> {
             throw new IllegalStateException(
                     "--join names this node itself; give the address of a running node");
         }
-        return new NodeIdentity.Flags(self, bound, Addresses.text(own), zone, named, seeds);
+        return new NodeIdentity.Flags(
+                self, bound, Addresses.text(own), zone, named, seeds, security.bootstrapRefusal());
     }
 
     private NodeFaults faults() {

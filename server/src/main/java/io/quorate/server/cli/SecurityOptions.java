@@ -2,16 +2,16 @@ package io.quorate.server.cli;
 
 import io.quorate.pgwire.ClientTls;
 import io.quorate.pgwire.internal.ProxyProtocol;
-import io.quorate.server.cli.discovery.Addresses;
 import io.quorate.server.net.PeerTls;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.security.NodeCertificates;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -26,6 +26,12 @@ final class SecurityOptions {
             paramLabel = "DIR",
             description = "what `quorate cert` wrote; turns on TLS for clients and between nodes")
     private @Nullable Path directory;
+
+    @Option(
+            names = "--insecure",
+            description =
+                    "listen beyond loopback without --certs or a password; anyone on the network may then take over the cluster")
+    private boolean isInsecure;
 
     @Option(
             names = "--plaintext-clients",
@@ -54,9 +60,12 @@ final class SecurityOptions {
     private List<String> proxyAddresses = new ArrayList<>();
 
     private @Nullable NodeCertificates certificates;
+    private Exposure exposure = new Exposure(Map.of(), null, false);
 
     /// Checks the options and reads the certificates, before anything is changed.
-    void load() throws IOException {
+    ///
+    /// @param listeners where the node is to listen
+    void load(Map<Exposure.Listener, InetAddress> listeners) throws IOException {
         if (resetsPassword && password().isEmpty()) {
             throw new IllegalStateException(
                     "--reset-password needs the new password in " + PASSWORD);
@@ -67,6 +76,8 @@ final class SecurityOptions {
         plaintext();
         proxies();
         certificates = directory == null ? null : new NodeCertificates(directory);
+        exposure = new Exposure(listeners, certificates == null ? null : plaintext(), isInsecure);
+        exposure.requireCertificates();
     }
 
     PeerTls peerTls() {
@@ -96,51 +107,29 @@ final class SecurityOptions {
     /// Before the node listens.
     void configure(QuorateNode node) {
         node.trustProxies(proxyAddresses);
+        node.setInsecure(isInsecure);
         if (!password().isEmpty()) {
             node.setInitialPassword(password(), resetsPassword);
         }
     }
 
-    /// What is exposed for want of TLS.
-    List<String> tlsWarnings(InetSocketAddress clients, InetSocketAddress peers) {
-        List<String> warnings = new ArrayList<>();
-        if (certificates == null && isExposed(peers)) {
-            warnings.add(
-                    "anyone who can reach "
-                            + Addresses.text(peers)
-                            + " can pose as a node, and read and change all data without a password; give --certs");
-        }
-        if (isExposed(clients)
-                && (certificates == null || plaintext() == ClientTls.Plaintext.ANY)) {
-            warnings.add(
-                    "clients connect to "
-                            + Addresses.text(clients)
-                            + " without TLS, so their traffic can be read and altered; "
-                            + (certificates == null
-                                    ? "give --certs"
-                                    : "leave out --plaintext-clients=any"));
-        }
-        return warnings;
+    /// Returns why the node must not bootstrap a cluster; null if it may.
+    @Nullable String bootstrapRefusal() {
+        return password().isEmpty() ? exposure.refusalWithoutPassword() : null;
     }
 
-    static List<String> passwordWarnings(InetSocketAddress clients, boolean superuserHasPassword) {
-        return superuserHasPassword || !isExposed(clients)
-                ? List.of()
-                : List.of(
-                        "anyone who can reach "
-                                + Addresses.text(clients)
-                                + " can log in as the superuser, who has no password; set "
-                                + PASSWORD);
-    }
-
-    /// Whatever the log level.
-    static void print(List<String> warnings, PrintWriter err) {
-        warnings.forEach(warning -> err.println("quorate: WARNING, INSECURE: " + warning));
+    /// Throws if the node needs a password and its cluster has none. Otherwise prints what the options
+    /// leave open, whatever the log level. Call it once the node's cluster answers.
+    void checkAccess(QuorateNode node, PrintWriter err) {
+        boolean needsProof = node.superuserNeedsProof();
+        String refusal = needsProof ? null : exposure.refusalWithoutPassword();
+        if (refusal != null) {
+            throw new IllegalStateException(refusal);
+        }
+        for (String warning : exposure.warnings(needsProof)) {
+            err.println("quorate: WARNING, INSECURE: " + warning);
+        }
         err.flush();
-    }
-
-    private static boolean isExposed(InetSocketAddress address) {
-        return !address.getAddress().isLoopbackAddress();
     }
 
     private static String password() {

@@ -78,7 +78,7 @@ final class StartCommand implements Callable<Integer> {
         checkPorts();
         checkDirectory();
         monitoring.check(nodes, exactPorts());
-        security.load();
+        security.load(monitoring.listeners());
         backups.load();
         upgrade.check();
         for (int node = 1; node <= nodes; node++) {
@@ -114,6 +114,7 @@ final class StartCommand implements Callable<Integer> {
                             security.clientTls());
             cluster.nodes().forEach(Running::awaitReady);
             security.resetHostRulesIfAsked(cluster.nodes().getFirst());
+            security.checkAccess(cluster.nodes().getFirst(), spec.commandLine().getErr());
             cluster.nodes().forEach(backups::start);
             openConsoles(cluster.nodes(), consoles);
         } catch (IOException | RuntimeException failed) {
@@ -135,10 +136,6 @@ final class StartCommand implements Callable<Integer> {
                             node::monitor);
             if (http != null) {
                 opened.add(http);
-                SecurityOptions.print(
-                        MonitoringOptions.warnings(
-                                http, security.clientTls() != null, node.superuserHasPassword()),
-                        Objects.requireNonNull(spec).commandLine().getErr());
             }
         }
     }

@@ -187,8 +187,7 @@ public final class ConsoleApi implements Function<Request, Response> {
 
     /// The HTTP port may be reachable where the SQL port is not, so a remote user needs a password.
     private static Response cancelJob(NodeMonitor node, Login login, Request request) {
-        if (login.proof() instanceof Proof.None
-                && !request.remote().getAddress().isLoopbackAddress()) {
+        if (login.proof() instanceof Proof.None && !request.origin().isLoopback()) {
             return Response.text(
                     403, "without a password, jobs can be canceled only from the node's machine");
         }

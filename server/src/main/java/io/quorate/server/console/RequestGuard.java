@@ -53,13 +53,7 @@ public final class RequestGuard {
     }
 
     @Nullable String checkEncryption(Request request) {
-        boolean isAdmitted =
-                request.origin().isEncrypted()
-                        || switch (plaintext) {
-                            case NONE -> false;
-                            case LOOPBACK -> request.remote().getAddress().isLoopbackAddress();
-                            case ANY -> true;
-                        };
+        boolean isAdmitted = request.origin().isEncrypted() || plaintext.admits(request.origin());
         return isAdmitted ? null : "the console needs TLS from your address; use https://";
     }
 

@@ -17,11 +17,14 @@ import io.quorate.server.security.CertificateAuthority;
 import io.quorate.server.security.ClientTlsFactory;
 import io.quorate.server.security.NodeCertificates;
 import io.quorate.sql.api.BackupWire;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -49,6 +52,7 @@ final class LoginPathTest {
     private static final String PROXY = "127.0.0.9";
     private static final String ANN = "user=ann&password=right";
     private static final String AS_NODE = "&" + ClientTlsFactory.NODE_KEY + "=true";
+    private static final String SESSION = "GET /api/session HTTP/1.0\r\nHost: localhost\r\n\r\n";
 
     @TempDir private static Path directory;
     private static Path certs;
@@ -89,7 +93,11 @@ final class LoginPathTest {
 
     @AfterEach
     void resetSettings() throws SQLException {
-        run(admin, "ALTER SYSTEM RESET ALL");
+        run(
+                admin,
+                "ALTER SYSTEM RESET ALL",
+                "ALTER SYSTEM RESET hba_rules",
+                "ALTER ROLE quorate PASSWORD 'secret'");
     }
 
     @AfterAll
@@ -97,6 +105,69 @@ final class LoginPathTest {
         admin.close();
         http.close();
         cluster.close();
+    }
+
+    @Test
+    void onlyALoopbackClientNeedsNoProof() throws IOException, SQLException {
+        run(admin, "ALTER ROLE quorate PASSWORD NULL");
+        assertThat(verdict("user=quorate")).isEqualTo("quorate");
+        assertThat(send("127.0.0.1", SESSION).status()).isEqualTo(200);
+        assertThat(greeting(header("127.0.0.1"), "quorate")).isEqualTo("admitted");
+
+        for (String remote : List.of(header("192.0.2.1"), "PROXY UNKNOWN\r\n")) {
+            for (String user : List.of("quorate", "ann", "nobody")) {
+                assertThat(greeting(remote, user)).as(user).isEqualTo("asked for a password");
+            }
+            assertThat(send(PROXY, remote + SESSION).status()).isEqualTo(401);
+            for (String password : List.of("", "secret", "right")) {
+                assertThat(send(PROXY, remote + loginRequest("quorate", password)).status())
+                        .isEqualTo(401);
+            }
+            assertThat(logIn(PROXY, remote, "right").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aRemoteClientIsRefusedWhileNoRoleHasAPassword() throws IOException, SQLException {
+        run(admin, "ALTER ROLE quorate PASSWORD NULL", "ALTER ROLE ann PASSWORD NULL");
+        try {
+            assertThat(greeting(header("192.0.2.1"), "quorate")).contains("28P01");
+            assertThat(send(PROXY, header("192.0.2.1") + SESSION).status()).isEqualTo(401);
+        } finally {
+            run(admin, "ALTER ROLE ann PASSWORD 'right'");
+        }
+    }
+
+    @Test
+    void theTokenOfALoginWithoutProofHoldsOnlyOnLoopback() throws IOException, SQLException {
+        run(admin, "ALTER ROLE quorate PASSWORD NULL");
+        String token = send("127.0.0.1", loginRequest("quorate", "")).json().get("token").asText();
+        String request = SESSION.replace("Host:", "Authorization: Bearer " + token + "\r\nHost:");
+        assertThat(send("127.0.0.1", request).status()).isEqualTo(200);
+        assertThat(send(PROXY, header("192.0.2.1") + request).status()).isEqualTo(401);
+    }
+
+    @Test
+    void anInsecureNodeAdmitsRemoteClientsUntilThereIsAPassword() throws IOException, SQLException {
+        String remote = header("192.0.2.1");
+        node.setInsecure(true);
+        try {
+            assertThat(greeting(remote, "quorate")).isEqualTo("asked for a password");
+            assertThat(send(PROXY, remote + SESSION).status()).isEqualTo(401);
+            run(admin, "ALTER ROLE quorate PASSWORD NULL");
+            assertThat(greeting(remote, "quorate")).isEqualTo("admitted");
+            assertThat(send(PROXY, remote + SESSION).status()).isEqualTo(200);
+        } finally {
+            node.setInsecure(false);
+        }
+    }
+
+    @Test
+    void resetAllKeepsTheRules() throws SQLException {
+        setRules("host all ann all reject");
+        run(admin, "ALTER SYSTEM SET login_throttle = off", "ALTER SYSTEM RESET ALL");
+        assertThat(run(admin, "SHOW login_throttle")).containsExactly("on");
+        assertThat(verdict(ANN)).contains("rejects connection");
     }
 
     @Test
@@ -381,6 +452,25 @@ final class LoginPathTest {
         }
     }
 
+    /// Describes the first response to a SQL client that connects through the proxy.
+    private static String greeting(String header, String user) throws IOException {
+        byte[] parameters = ("user\0" + user + "\0database\0quorate\0\0").getBytes(UTF_8);
+        try (Socket socket = socketFrom(PROXY, node.port())) {
+            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+            out.writeBytes(header);
+            out.writeInt(2 * Integer.BYTES + parameters.length);
+            out.writeInt(3 << 16);
+            out.write(parameters);
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            int type = in.read();
+            byte[] body = in.readNBytes(in.readInt() - Integer.BYTES);
+            if (type != 'R') {
+                return new String(body, UTF_8);
+            }
+            return ByteBuffer.wrap(body).getInt() == 0 ? "admitted" : "asked for a password";
+        }
+    }
+
     /// Returns the error with which a connection for a backup is refused, or an empty text.
     private static String backupVerdict(String options) {
         String asBackup = "&assumeMinServerVersion=15&options=-c%20" + BackupWire.SETTING + "=on";
@@ -436,11 +526,11 @@ final class LoginPathTest {
     }
 
     private static Socket socketFrom(String source) throws IOException {
-        return new Socket(
-                InetAddress.getLoopbackAddress(),
-                http.address().getPort(),
-                InetAddress.ofLiteral(source),
-                0);
+        return socketFrom(source, http.address().getPort());
+    }
+
+    private static Socket socketFrom(String source, int port) throws IOException {
+        return new Socket(InetAddress.getLoopbackAddress(), port, InetAddress.ofLiteral(source), 0);
     }
 
     private static Reply exchange(Socket socket, String request) throws IOException {

@@ -103,7 +103,9 @@ final class RestoreConsoleTest {
                                     new InetSocketAddress("192.0.2.1", 1),
                                     false,
                                     false,
+                                    false,
                                     new ClientOrigin.Certificate.Absent()));
+            cluster.node(0).setInsecure(true);
             assertThat(new ConsoleApi(cluster.node(0)::monitor).apply(remote).status())
                     .isEqualTo(403);
             assertThat(cluster.post("/api/cancel-job", "{\"id\": " + job.get("id") + "}").json())

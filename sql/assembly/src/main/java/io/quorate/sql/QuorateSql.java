@@ -20,7 +20,6 @@ import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.api.BackupService;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.ClientLimits;
-import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.backup.Backups;
@@ -534,14 +533,14 @@ public final class QuorateSql
         env.tasks().startLoop("load-optimizer", services.planning().planner()::load);
     }
 
-    /// False while anybody can log in as the first superuser.
-    public boolean superuserHasPassword() {
-        return logins.superuserHasPassword();
+    /// Whether a password or the host rules make the first superuser prove itself from everywhere.
+    public boolean superuserNeedsProof() {
+        return loginPolicy.superuserNeedsProof();
     }
 
-    @Override
-    public @Nullable ScramVerifier verifier(String user) {
-        return logins.verifier(user);
+    /// Sets whether remote clients may be the first superuser while it has no password.
+    public void setInsecure(boolean insecure) {
+        loginPolicy.setInsecure(insecure);
     }
 
     @Override

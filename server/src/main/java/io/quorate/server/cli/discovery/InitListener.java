@@ -81,6 +81,9 @@ final class InitListener implements AutoCloseable {
                     "it has --id %d, but is entry %d of --join"
                             .formatted(given.value(), position.value()));
         }
+        if (flags.bootstrapRefusal() != null) {
+            return new Reply(flags.bootstrapRefusal());
+        }
         if (request.begins()) {
             assigned.complete(position);
         }

@@ -71,13 +71,16 @@ public final class NodeIdentity {
     /// @param address at which others are to reach the node
     /// @param zone null without `--zone`
     /// @param join may include this node
+    /// @param bootstrapRefusal why the node may enter only a cluster that exists; null if it may also
+    ///     begin one
     public record Flags(
             @Nullable NodeId id,
             InetSocketAddress listen,
             String address,
             @Nullable String zone,
             Map<NodeId, InetSocketAddress> peers,
-            List<InetSocketAddress> join) {
+            List<InetSocketAddress> join,
+            @Nullable String bootstrapRefusal) {
         /// The other nodes in `--join`.
         List<InetSocketAddress> seeds() {
             return join.stream().filter(seed -> !seed.equals(Addresses.parse(address))).toList();
@@ -191,8 +194,12 @@ public final class NodeIdentity {
     private Found startAmong(NodeId id, ClusterMap first) throws IOException {
         ClusterMap newest = newestMap(id, first);
         checkAdmitted(id, newest);
+        boolean hasLog = DirectoryOrigin.read(disk).hasLog();
+        if (!hasLog && !newest.isReplicated() && flags.bootstrapRefusal() != null) {
+            throw new IllegalStateException(flags.bootstrapRefusal());
+        }
         // An empty directory must reach the oracle's leader, which may have joined later.
-        ClusterMap initial = DirectoryOrigin.read(disk).hasLog() ? first : newest;
+        ClusterMap initial = hasLog ? first : newest;
         return new Found(record(id, newest), NodeDirectory.open(disk, id, initial));
     }
 
@@ -241,7 +248,11 @@ public final class NodeIdentity {
                 reasons.addAll(Guest.failures(results));
                 if (flags.positionInJoin() != null) {
                     reasons.add(
-                            "if the cluster is new, run `quorate init`, and otherwise check the volumes");
+                            "if the cluster is new, %srun `quorate init`, and otherwise check the volumes"
+                                    .formatted(
+                                            flags.bootstrapRefusal() == null
+                                                    ? ""
+                                                    : "start again with QUORATE_PASSWORD and "));
                 }
                 notice(String.join("; ", reasons));
             }

@@ -176,7 +176,7 @@ final class Machines implements AutoCloseable {
             List<InetSocketAddress> join) {
         InetSocketAddress listen =
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), ports.get(machine - 1));
-        return new NodeIdentity.Flags(id, listen, Addresses.text(listen), null, peers, join);
+        return new NodeIdentity.Flags(id, listen, Addresses.text(listen), null, peers, join, null);
     }
 
     private void start(

@@ -3,7 +3,6 @@ package io.quorate.sql.api;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.HeapBudget;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// SQL on one node.
 public interface SqlEngine {
@@ -11,12 +10,6 @@ public interface SqlEngine {
     /// `TimeZone`, ...). Throws INVALID_CATALOG_NAME for a database that is not there, and
     /// UNDEFINED_OBJECT for an unknown setting.
     Session open(String user, String database, Map<String, String> settings, Client client);
-
-    /// What a client must prove before a session is opened for this user; null if it needs no password. For a user who
-    /// cannot log in it is a [decoy][ScramVerifier#decoy], or INVALID_AUTHORIZATION_SPECIFICATION is thrown.
-    default @Nullable ScramVerifier verifier(String user) {
-        return null;
-    }
 
     /// Forwards a cancel request to the node that has the session, which checks [Client#hasCancelKey].
     /// Throws CONNECTION_FAILURE if that node does not answer. An engine without peers does nothing.

@@ -5,9 +5,12 @@ import java.net.InetSocketAddress;
 /// What a connection shows of its client before a login.
 ///
 /// @param address the client's own, also behind a listed proxy
+/// @param isLoopback whether the client is on this machine's loopback. A client on the loopback of
+///     another machine's proxy is not
 /// @param lacksProxyHeader whether a listed proxy has connected without naming its client
 public record ClientOrigin(
         InetSocketAddress address,
+        boolean isLoopback,
         boolean lacksProxyHeader,
         boolean isEncrypted,
         Certificate certificate) {

@@ -4,7 +4,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.ScramVerifier;
-import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.internal.LoginThrottle;
 import java.net.InetSocketAddress;
 import java.util.function.BooleanSupplier;
@@ -21,7 +20,7 @@ public final class LoginPath {
     private final BooleanSupplier throttles;
     private final LoginThrottle throttle;
 
-    /// An engine that has its own login path.
+    /// An engine that clients can log in to.
     public interface Source {
         LoginPath loginPath();
     }
@@ -39,14 +38,6 @@ public final class LoginPath {
         this.policy = policy;
         this.throttles = throttles;
         throttle = new LoginThrottle(env);
-    }
-
-    /// Returns the engine's own path, or else one that knows only the engine's passwords.
-    public static LoginPath of(Env env, SqlEngine engine) {
-        return engine instanceof Source source
-                ? source.loginPath()
-                : new LoginPath(
-                        env, attempt -> Proof.of(engine.verifier(attempt.user())), () -> true);
     }
 
     /// Returns the proof that the client has given, or null if it has left. Throws its refusal.

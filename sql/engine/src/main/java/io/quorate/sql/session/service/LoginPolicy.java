@@ -24,6 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Decides which proof a login needs, by the host rules in this node's catalog. Thread-safe.
+///
+/// One login needs none: that of the first superuser from loopback, while it has no password and the
+/// cluster has no rules. An insecure node extends that to all addresses.
 public final class LoginPolicy {
     private static final Logger log = LoggerFactory.getLogger(LoginPolicy.class);
 
@@ -32,6 +35,8 @@ public final class LoginPolicy {
 
     /// The rules that were last parsed.
     private volatile HostRules parsed = HostRules.NONE;
+
+    private volatile boolean isInsecure;
 
     public LoginPolicy(SchemaManager schemas, Logins logins) {
         this.schemas = schemas;
@@ -53,7 +58,9 @@ public final class LoginPolicy {
         Catalog catalog = schemas.catalog();
         HostRules rules = rulesOf(catalog);
         if (rules.rules().isEmpty()) {
-            return Proof.of(logins.verifier(attempt.user()));
+            return isInsecure || attempt.origin().isLoopback()
+                    ? Proof.of(logins.verifier(attempt.user()))
+                    : new Proof.Password(logins.requiredVerifier(attempt.user()));
         }
         Predicate<String> isMemberOf =
                 membershipsOf(attempt.user(), catalog.schema(Catalog.SHARED));
@@ -67,6 +74,16 @@ public final class LoginPolicy {
                     .withHint("The cluster setting hba_rules holds the rules.");
         }
         return proofUnder(rule, attempt);
+    }
+
+    /// Sets whether remote clients may be the superuser while it has no password.
+    public void setInsecure(boolean insecure) {
+        isInsecure = insecure;
+    }
+
+    /// Whether a password or the host rules make the first superuser prove itself from everywhere.
+    public boolean superuserNeedsProof() {
+        return logins.superuserHasPassword() || !rulesOf(schemas.catalog()).rules().isEmpty();
     }
 
     /// Whether failed logins slow their address down.

@@ -59,14 +59,15 @@ public final class Logins {
         initial = new Initial(password, replaces);
     }
 
-    /// As [io.quorate.sql.api.SqlEngine#verifier].
-    public @Nullable ScramVerifier verifier(String user) {
+    /// Returns the verifier for a client that may be the superuser without a password; null if the
+    /// user is that one. For a user who cannot log in it returns a decoy, or throws.
+    @Nullable ScramVerifier verifier(String user) {
         storeInitialPassword();
         RoleDescriptor role = RoleDirectory.find(roles(), user);
         if (superuserHasPassword() || (role != null && role.password() != null)) {
             return requiredVerifier(user);
         }
-        // Anybody can log in as the superuser and list the roles, so there is nothing to hide.
+        // This client can log in as the superuser and list the roles, so there is nothing to hide.
         if (loginRole(user).oid() != RoleDirectory.SUPERUSER) {
             throw refused("role \"" + user + "\" has no password, so it cannot log in")
                     .withHint("Give it one with ALTER ROLE … PASSWORD.");
@@ -74,8 +75,8 @@ public final class Logins {
         return null;
     }
 
-    /// Returns the verifier for a user whom a host rule asks for a password, even if that is the
-    /// superuser without one. For a user without a password it is a decoy.
+    /// Returns the verifier for a client that must give a password. For a user without one, also
+    /// the superuser, it is a decoy.
     ScramVerifier requiredVerifier(String user) {
         storeInitialPassword();
         Schema schema = roles();
@@ -139,7 +140,7 @@ public final class Logins {
         }
     }
 
-    public boolean superuserHasPassword() {
+    boolean superuserHasPassword() {
         return RoleDirectory.superuser(roles()).password() != null;
     }
 

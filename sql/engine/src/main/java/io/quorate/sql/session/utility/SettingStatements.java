@@ -11,6 +11,7 @@ import io.quorate.sql.ddl.placement.StorageClaim;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.internal.ClusterDefaults;
+import io.quorate.sql.internal.login.HostRules;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.print.Identifiers;
@@ -139,6 +140,8 @@ final class SettingStatements {
             catalog.settings().keySet().forEach(each -> changed.put(each, null));
             changed.keySet().removeIf(ClusterDefaults.ALL_ROLES::has);
             changed.keySet().removeIf(StorageClaim::isKey);
+            // In PostgreSQL the host rules are no setting, so nobody expects this to lift them.
+            changed.remove(HostRules.SETTING);
         } else {
             String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
             if (value != null && TablePlacement.RULE.contains(name)) {
