@@ -5,8 +5,10 @@ import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
+import io.quorate.sql.internal.replication.DriverOptions;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -15,8 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// The last step in either direction, while the application is stopped: it locks the side that is left, copies what the stream does
 /// not carry, and compares. A failure leaves a stream that works running.
 ///
+/// The side that is left gets its [Fence] before the other side takes over. So a command that is killed
+/// may leave both sides closed, but never both open. The next run first withdraws such a fence.
+///
 /// @param recopied the names of the tables to copy again if they differ
-record Cutover(Move move, Set<String> recopied) {
+/// @param isTrial whether `finish` leaves the source without a fence
+record Cutover(Move move, Set<String> recopied, boolean isTrial) {
 
     /// Ends the stream from the source. One transaction of the target disables it and records the result.
     ///
@@ -28,6 +34,8 @@ record Cutover(Move move, Set<String> recopied) {
         ReverseStream back = new ReverseStream(move);
         SqlClient to = move.to();
         String database = move.target().database();
+        Fence fence = move.sourceFence();
+        requireFenceable();
         if (reverse == null) {
             back.drop();
         } else {
@@ -55,26 +63,64 @@ record Cutover(Move move, Set<String> recopied) {
             SourceFingerprint fingerprint =
                     SourceFingerprint.take(sides, largeObjects, rows.sourceDigest());
 
-            to.execute("BEGIN");
-            last.completeSchema(to, move.consent()::leavesBehind, move.out());
-            for (String statement : identities) {
-                to.execute(statement);
+            boolean isCommitSent = false;
+            try {
+                if (!isTrial) {
+                    fence.raise(lock);
+                }
+                to.execute("BEGIN");
+                last.completeSchema(to, move.consent()::leavesBehind, move.out());
+                for (String statement : identities) {
+                    to.execute(statement);
+                }
+                if (move.isStandby()) {
+                    Standby.makeWritable(to, database);
+                }
+                move.state().verified(schema).write(to, database);
+                fingerprint.write(to, database);
+                DatabaseSetting.COPIED_SCHEMA.reset(to, database);
+                replication.setEnabled(false);
+                if (isTrial) {
+                    lock.requireUnwritten();
+                }
+                isCommitSent = true;
+                to.execute("COMMIT");
+            } catch (SQLException | RuntimeException failure) {
+                // If the outcome is unknown, the fence stays until the next attempt has read it.
+                if (!isCommitSent
+                        || (failure instanceof SQLException refusal
+                                && SqlClient.isAboutStatement(refusal))) {
+                    to.close();
+                    fence.withdrawAfter(failure, lock);
+                }
+                throw failure;
             }
-            if (move.isStandby()) {
-                Standby.makeWritable(to, database);
-            }
-            move.state().verified(schema).write(to, database);
-            fingerprint.write(to, database);
-            DatabaseSetting.COPIED_SCHEMA.reset(to, database);
-            replication.setEnabled(false);
-            lock.requireUnwritten();
-            to.execute("COMMIT");
-            warnOfClients(sides);
         }
         cleanUp();
     }
 
-    /// Completes a [#finish] that has committed, and fails unless its result still holds. It changes no data.
+    /// Fails unless the source can get its fence, and can be reached behind it.
+    private void requireFenceable() throws SQLException {
+        if (isTrial) {
+            return;
+        }
+        List<String> obstacles = new ArrayList<>(Fence.obstacles(move.from()));
+        String wanted = move.source().address().options().get(DriverOptions.SESSION_ATTRIBUTES);
+        if ("read-write".equals(wanted) || ("primary".equals(wanted) && move.from().isQuorate())) {
+            obstacles.add(
+                    "it would no longer match target_session_attrs=%s; leave that out of --source"
+                            .formatted(wanted));
+        }
+        if (!obstacles.isEmpty()) {
+            throw new IllegalStateException(
+                    "the source cannot be made to refuse writes:\n"
+                            + String.join("\n", obstacles)
+                            + "\nRemove the cause and repeat this command, or pass --trial if the application stays with the source.");
+        }
+    }
+
+    /// Completes a [#finish] that has committed, and fails unless its result still holds. It changes no data, but
+    /// raises a fence that is missing, as after a trial.
     void repeatFinish(boolean reverses, boolean acceptsSchemaChange)
             throws SQLException, IOException, InterruptedException {
         SourceFingerprint compared = SourceFingerprint.read(move.to(), move.target().database());
@@ -84,8 +130,16 @@ record Cutover(Move move, Set<String> recopied) {
         if (!compared.identity().equals(SourceFingerprint.identityOf(move.from()))) {
             throw finishedBefore("its source was another server or database");
         }
+        if (move.targetFence().exists()) {
+            throw finishedBefore("was reverted or moved on, so that database refuses writes");
+        }
+        boolean needsFence = !isTrial && !move.sourceFence().holds();
         ReverseStream stream = new ReverseStream(move);
         if (stream.isUnconfirmed()) {
+            if (needsFence) {
+                throw new IllegalStateException(
+                        "the migration has finished, but the source accepts writes\nRun `quorate migrate detach` and repeat this command without --reverse, or run `quorate migrate revert`.");
+            }
             move.out()
                     .accept(
                             "An earlier run found the tables equal. They are not compared again, since the reverse stream may have written");
@@ -103,34 +157,69 @@ record Cutover(Move move, Set<String> recopied) {
             throw new IllegalStateException(
                     "the migration has finished without a reverse stream, and a new one would miss the changes since");
         }
-        try {
-            requireSameData(compared);
+        if (needsFence) {
+            requireFenceable();
+        }
+        try (SqlClient holder = move.source().connect();
+                SourceLock lock = new SourceLock(move.forward(), holder)) {
+            requireSameData(compared, lock);
+            if (!acceptsSchemaChange
+                    && !move.source().schema().digest().equals(move.state().schemaDigest())) {
+                throw finishedBefore("the source's schema has changed since");
+            }
+            if (!compared.roles().equals(SourceFingerprint.rolesOf(move.from()))) {
+                Definitions.forFinish(move, acceptsSchemaChange).requireEqualRoles();
+            }
+            if (needsFence) {
+                raiseOrWithdraw(move.sourceFence(), lock);
+            }
         } finally {
             cleanUp();
-        }
-        if (!acceptsSchemaChange
-                && !move.source().schema().digest().equals(move.state().schemaDigest())) {
-            throw finishedBefore("the source's schema has changed since");
-        }
-        if (!compared.roles().equals(SourceFingerprint.rolesOf(move.from()))) {
-            Definitions.forFinish(move, acceptsSchemaChange).requireEqualRoles();
         }
         move.out()
                 .accept(
                         "The source's data is unchanged since an earlier run found the tables equal. Later changes in the target are kept.");
-        warnOfClients(move.forward());
+    }
+
+    private static void raiseOrWithdraw(Fence fence, SourceLock lock) throws SQLException {
+        try {
+            fence.raise(lock);
+        } catch (SQLException | RuntimeException failure) {
+            fence.withdrawAfter(failure, lock);
+            throw failure;
+        }
     }
 
     /// Ends the reverse stream, so that the application can return to the source. It needs no working stream.
+    ///
+    /// The source's fence is lifted last. So no repetition compares or copies once the application can write there.
     void revert() throws SQLException, IOException, InterruptedException {
-        Direction sides = move.backward();
         ReverseStream back = new ReverseStream(move);
-        if (!move.isFinished() || !wasFollowed(back.replication())) {
+        if (move.isFinished() && wasFollowed(back.replication())) {
+            move.targetFence().withdraw();
+            move.sourceFence().requireLiftable();
+            leaveTarget(back);
+        } else if (!move.targetFence().isOwn() || !move.sourceFence().isOwn()) {
             throw new IllegalStateException(
                     "the source does not follow "
                             + move.target().database()
                             + "; that needs `quorate migrate finish --reverse`");
         }
+        try {
+            back.drop();
+            move.sourceFence().lift();
+        } catch (SQLException | RuntimeException failure) {
+            move.out()
+                    .accept(
+                            "WARNING: both sides may refuse writes until this command has succeeded");
+            throw failure;
+        }
+    }
+
+    /// Gives the source all that the target has, and raises the target's fence.
+    private void leaveTarget(ReverseStream back)
+            throws SQLException, IOException, InterruptedException {
+        Direction sides = move.backward();
         try (SqlClient holder = move.target().connect(move.target().database());
                 SourceLock lock = new SourceLock(sides, holder)) {
             Definitions definitions = Definitions.strict(move);
@@ -143,10 +232,8 @@ record Cutover(Move move, Set<String> recopied) {
             LargeObjectCopy.whileLocked(lock, sides);
             LastStatements.of(schema, sides).refreshViews(sides.target(), move.out());
             definitions.requireEqual();
-            lock.requireUnwritten();
-            warnOfClients(sides);
+            raiseOrWithdraw(move.targetFence(), lock);
         }
-        back.drop();
     }
 
     /// Whether this source has subscribed to the target. The publication outlasts a subscription that [#returnRows] or the user
@@ -237,21 +324,18 @@ record Cutover(Move move, Set<String> recopied) {
         new ReverseStream(move).start();
     }
 
-    private void requireSameData(SourceFingerprint compared)
+    private void requireSameData(SourceFingerprint compared, SourceLock lock)
             throws SQLException, InterruptedException {
-        try (SqlClient holder = move.source().connect();
-                SourceLock lock = new SourceLock(move.forward(), holder)) {
-            lock.acquire();
-            boolean hasSameRows =
-                    compared.rows().isEmpty()
-                            ? equalsTargetAt(compared.targetTime(), lock)
-                            : compared.rows().equals(RowComparison.digestOf(move.forward()));
-            String digest =
-                    SourceFingerprint.digestOf(move.from(), LargeObjectCopy.checksum(holder));
-            lock.requireUnwritten();
-            if (!hasSameRows || !digest.equals(compared.digest())) {
-                throw finishedBefore("the source has been written since");
-            }
+        lock.acquire();
+        boolean hasSameRows =
+                compared.rows().isEmpty()
+                        ? equalsTargetAt(compared.targetTime(), lock)
+                        : compared.rows().equals(RowComparison.digestOf(move.forward()));
+        String digest =
+                SourceFingerprint.digestOf(move.from(), LargeObjectCopy.checksum(lock.holder()));
+        lock.requireUnwritten();
+        if (!hasSameRows || !digest.equals(compared.digest())) {
+            throw finishedBefore("the source has been written since");
         }
     }
 
@@ -278,22 +362,5 @@ record Cutover(Move move, Set<String> recopied) {
         return new IllegalStateException(
                 "a migration into %s has finished before, and %s\nNothing was copied. To move the source as it is now, drop that database or choose another name with --as, and run `quorate migrate start`."
                         .formatted(move.target().database(), problem));
-    }
-
-    private void warnOfClients(Direction sides) throws SQLException {
-        sides.source()
-                .column(
-                        """
-                        SELECT DISTINCT usename FROM pg_stat_activity WHERE datname = current_database() AND usename IS NOT NULL
-                            AND application_name <> ? AND NOT starts_with(application_name, ?) AND backend_type IS DISTINCT FROM 'walsender'
-                        """,
-                        SqlClient.APPLICATION,
-                        move.state().name())
-                .forEach(user ->
-                        sides.out()
-                                .accept(
-                                        "WARNING: "
-                                                + user
-                                                + " is still connected to the source. Later writes there are not moved."));
     }
 }

@@ -140,23 +140,43 @@ public final class Migration {
         finish(acceptsSchemaChange, Set.of(), null);
     }
 
-    /// Completes and compares the copy, then ends the subscription. A failure leaves the subscription running.
+    /// Completes and compares the copy, makes the source refuse writes, and ends the subscription. A failure leaves the subscription
+    /// running and the source writable.
     ///
     /// @param acceptsSchemaChange whether the source's schema has changed, and the target was changed likewise
     /// @param reverse the connection string by which the source is to follow the target afterwards
     public void finish(boolean acceptsSchemaChange, Set<String> recopied, @Nullable String reverse)
             throws SQLException, IOException, InterruptedException {
+        finish(acceptsSchemaChange, recopied, reverse, false);
+        out.accept("Finished. Connect the application to " + target.database() + ".");
+    }
+
+    /// Like [#finish], but the source goes on accepting writes, and keeps its sessions.
+    public void finishTrial(boolean acceptsSchemaChange, Set<String> recopied)
+            throws SQLException, IOException, InterruptedException {
+        finish(acceptsSchemaChange, recopied, null, true);
+        out.accept(
+                "Finished the trial. %s is a writable copy, and no longer follows the source."
+                        .formatted(target.database()));
+    }
+
+    private void finish(
+            boolean acceptsSchemaChange,
+            Set<String> recopied,
+            @Nullable String reverse,
+            boolean isTrial)
+            throws SQLException, IOException, InterruptedException {
         repeatAfterOutages(
                 false,
                 move -> {
-                    Cutover cutover = new Cutover(move, recopied);
+                    Cutover cutover = new Cutover(move, recopied, isTrial);
                     if (move.isFinished()) {
                         cutover.repeatFinish(reverse != null, acceptsSchemaChange);
                     } else {
+                        move.sourceFence().withdraw();
                         running(move);
                         cutover.finish(reverse, acceptsSchemaChange);
                     }
-                    out.accept("Finished. Connect the application to " + target.database() + ".");
                 });
     }
 
@@ -166,21 +186,29 @@ public final class Migration {
         repeatAfterOutages(
                 false,
                 move -> {
-                    new Cutover(move, recopied).revert();
+                    new Cutover(move, recopied, false).revert();
                     out.accept("Reverted. Connect the application to PostgreSQL.");
                 });
     }
 
-    /// Drops the streams in both directions, and leaves the data as it is.
+    /// Drops the streams in both directions, and leaves the data as it is. It withdraws the fence of a
+    /// `finish` or `revert` that was interrupted.
     public void detach() throws SQLException, IOException, InterruptedException {
         repeatAfterOutages(
                 false,
                 move -> {
+                    if (!move.isFinished()) {
+                        move.sourceFence().withdraw();
+                    } else if (move.sourceFence().isOwn()) {
+                        move.targetFence().withdraw();
+                    }
                     move.dropReplication();
                     new ReverseStream(move).drop();
                     move.tracker().drop();
                     target.clearStaging(move.to());
-                    DatabaseSetting.STANDBY.reset(move.to(), target.database());
+                    if (move.isStandby()) {
+                        DatabaseSetting.STANDBY.reset(move.to(), target.database());
+                    }
                     out.accept("Detached. Neither side follows the other.");
                 });
     }

@@ -37,6 +37,12 @@ record MigrationState(String name, String schemaDigest, boolean isVerified) {
                 : null;
     }
 
+    /// Whether the database is this migration's standby. A [Fence] uses the same setting.
+    boolean isStandby(SqlClient target, String database) throws SQLException {
+        String recorded = DatabaseSetting.STANDBY.read(target, database);
+        return recorded != null && recorded.startsWith(name + " ");
+    }
+
     MigrationState verified(Dump schema) {
         return new MigrationState(name, schema.digest(), true);
     }

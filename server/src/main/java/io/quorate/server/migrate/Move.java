@@ -2,7 +2,6 @@ package io.quorate.server.migrate;
 
 import io.quorate.common.env.Tasks;
 import io.quorate.server.migrate.rows.ChangeTracker;
-import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.SqlClient;
 import io.quorate.server.migrate.side.Target;
@@ -53,6 +52,14 @@ record Move(
     }
 
     boolean isStandby() throws SQLException {
-        return DatabaseSetting.STANDBY.read(to, target.database()) != null;
+        return state.isStandby(to, target.database());
+    }
+
+    Fence sourceFence() {
+        return new Fence(forward(), state.name());
+    }
+
+    Fence targetFence() {
+        return new Fence(backward(), state.name());
     }
 }

@@ -136,6 +136,12 @@ record Preparation(
             throws SQLException, InterruptedException {
         out.accept("Checking the source's settings and tables");
         SourceChecks.run(from, findings);
+        for (String obstacle : Fence.obstacles(from)) {
+            findings.add(
+                    Kind.NOTE,
+                    "the last step will fail unless it is a --trial, because it cannot make the source refuse writes",
+                    obstacle);
+        }
         out.accept("Loading its roles, its schema and some rows into a scratch node");
         try {
             new TrialRun(tasks, source, consent, findings)
@@ -173,12 +179,16 @@ record Preparation(
         copy.roles(roles, () -> findings.allowMigration(consent));
         requireAllowed(findings);
         copy.database(schema, staging, source);
+        ServerSettings settings = new ServerSettings(source, from);
+        settings.store(cluster, staging, findings);
+        Fence.omitFromCopy(from, cluster, staging);
         requireAllowed(findings);
         new RoleComparison(from, cluster).record(copied, cluster, staging, findings);
         SchemaComparison.record(
                 schema,
                 source.schemaOf(target.address(staging)),
                 Sequences.names(from),
+                settings,
                 findings,
                 cluster,
                 staging,

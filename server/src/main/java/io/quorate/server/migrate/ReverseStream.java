@@ -8,12 +8,16 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// The way back: a subscription by which the source follows the target after the move. It is created disabled while both sides are
 /// equal, before the move commits, so its slot has every write of the application.
 record ReverseStream(Move move) {
     /// The SQLSTATE by which PostgreSQL refuses a connection that has used no password.
     private static final String NO_PASSWORD = "2F003";
+
+    private static final Pattern NEEDS_WRITES =
+            Pattern.compile("target_session_attrs\\s*=\\s*'?(?:read-write|primary)");
 
     private static final String MAY_SUBSCRIBE =
             "SELECT 1 FROM pg_roles WHERE (rolname = current_user AND rolsuper) OR (rolname IN ('pg_create_subscription', 'rds_superuser') AND pg_has_role(oid, 'USAGE'))";
@@ -68,6 +72,10 @@ record ReverseStream(Move move) {
             if (failure != null) {
                 obstacles.add(cannotSubscribe(failure));
             }
+        }
+        if (NEEDS_WRITES.matcher(connection.text()).find()) {
+            obstacles.add(
+                    "`revert` makes the target read-only, so leave target_session_attrs out of --reverse");
         }
         from.execute("BEGIN");
         SQLException refusal = from.attempt("SET LOCAL session_replication_role = replica");

@@ -47,6 +47,9 @@ final class SchemaComparison {
     /// In a baseline, precedes the name of a sequence that `start` has copied.
     private static final String SEQUENCE = "copied sequence ";
 
+    /// In a baseline, precedes a setting or privilege that the new database had after `start`.
+    private static final String PROPERTY = "stored ";
+
     /// Quorate's own storage options, which tune the target.
     private static final String OPTION =
             "\"?(?:replicas|replica_zones|reference|leader_zone|colocate|colocation_group|hash_buckets)\"?=(?:(?:'[^']*+')++|\\w++)";
@@ -128,6 +131,7 @@ final class SchemaComparison {
             Dump source,
             Dump copy,
             List<String> sequences,
+            ServerSettings settings,
             Findings findings,
             SqlClient cluster,
             String staging,
@@ -136,6 +140,8 @@ final class SchemaComparison {
         DatabaseSetting.SCHEMAS.write(cluster, staging, digests(source, copy, Set.of()));
         Set<String> names = comparable(copy.definitions());
         names.addAll(source.databaseProperties(database));
+        names.addAll(settings.baselineNames());
+        copy.databaseProperties(database).forEach(statement -> names.add(PROPERTY + statement));
         for (Findings.Refusal refusal : findings.refusals()) {
             names.addAll(
                     List.of(
@@ -196,6 +202,11 @@ final class SchemaComparison {
             }
         }
         compareDatabaseProperties(database);
+        if (copied != null) {
+            differences.addAll(
+                    new ServerSettings(move.source(), move.from())
+                            .changesSince(copied, move.to(), database));
+        }
         return differences;
     }
 
@@ -316,7 +327,7 @@ final class SchemaComparison {
                                 (isInSource ? IN_SOURCE : IN_TARGET) + statement,
                                 Difference.Kind.INTENDED,
                                 true));
-            } else {
+            } else if (isInSource || copied == null || !copied.has(PROPERTY + statement)) {
                 move.out().accept("NOTE: " + description);
             }
         }

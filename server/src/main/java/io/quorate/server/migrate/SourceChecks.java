@@ -147,7 +147,7 @@ final class SourceChecks {
             source.column(SourceTable.RELATIONS + rule.query)
                     .forEach(object -> findings.add(rule.kind, rule.message, object));
         }
-        HostRuleNotes.add(source, findings);
+        HostRuleFindings.add(source, findings);
         for (SourceTable table : SourceTable.all(source)) {
             switch (table.streaming()) {
                 case ALL -> {}

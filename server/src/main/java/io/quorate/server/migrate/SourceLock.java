@@ -66,7 +66,7 @@ final class SourceLock implements AutoCloseable {
     private volatile List<String> awaited = List.of();
 
     private volatile @Nullable SQLException lost;
-    private volatile boolean isClosed;
+    private volatile boolean isWatching = true;
     private Tasks.@Nullable Task watcher;
 
     /// Begins to observe the source.
@@ -140,7 +140,7 @@ final class SourceLock implements AutoCloseable {
 
     private void watch() {
         try {
-            while (!isClosed) {
+            while (isWatching) {
                 awaited = holder.column(AWAITED);
                 if (!awaited.isEmpty()) {
                     holder.execute("ROLLBACK");
@@ -173,6 +173,25 @@ final class SourceLock implements AutoCloseable {
         requireHeld();
     }
 
+    /// Fails if the source was written, and otherwise keeps the locks until [#release], even if
+    /// writers wait.
+    void keep() throws SQLException {
+        stopWatching();
+        requireUnwritten();
+    }
+
+    /// Commits the holder's transaction, which proves that the locks have lasted. Fails if a
+    /// sequence has moved, since no lock prevents that. The tables' counters prove nothing by now: a
+    /// session that is ended reports its earlier writes.
+    void release() throws SQLException {
+        holder.execute("COMMIT");
+        requireNone(
+                Sequences.read(sides.source()).stream()
+                        .filter(row -> !before.contains(row))
+                        .map(List::getFirst)
+                        .toList());
+    }
+
     private List<List<String>> counters() throws SQLException {
         return Stream.concat(
                         sides.source().rows(COUNTERS).stream(),
@@ -191,7 +210,11 @@ final class SourceLock implements AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
+        stopWatching();
+    }
+
+    private void stopWatching() {
+        isWatching = false;
         if (watcher != null) {
             watcher.join();
         }

@@ -96,7 +96,7 @@ public final class Standby {
         try (SqlClient to = target.connect(database)) {
             Migration.lock(to);
             MigrationState state = MigrationState.read(to, database);
-            if (state == null || DatabaseSetting.STANDBY.read(to, database) == null) {
+            if (state == null || !state.isStandby(to, database)) {
                 throw new IllegalStateException(database + " is not a standby");
             }
             String name = state.name();

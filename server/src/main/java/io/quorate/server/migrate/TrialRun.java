@@ -11,7 +11,6 @@ import io.quorate.server.migrate.side.SqlClient;
 import io.quorate.server.migrate.side.Target;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
-import io.quorate.sql.internal.replication.DefaultTimeZone;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,25 +33,6 @@ final class TrialRun {
     private static final int DELETE_PASSES_MAX = 10;
     private static final String HOST = "127.0.0.1";
     private static final String DATABASE = "migrated";
-
-    /// The source's server-wide defaults for sessions. The driver overrides some of them in `pg_settings`.
-    private static final String DEFAULTS =
-            """
-            SELECT s.name, f.setting FROM pg_file_settings f JOIN pg_settings s ON lower(s.name) = lower(f.name)
-            WHERE applied AND category ~ '^(Client Connection Defaults|Version and Platform)' AND s.name <> 'lc_messages'
-                AND f.setting NOT IN ('C.UTF-8', 'Etc/UTC', 'GMT')
-            """;
-
-    /// Whether a value, with or without a unit, is the target's default.
-    private static final String IS_DEFAULT =
-            """
-            SELECT 1 FROM pg_settings WHERE name = ?
-                AND lower(?) IN (lower(boot_val), CASE setting WHEN boot_val THEN lower(current_setting(name)) END)
-            """;
-
-    /// The names that ALTER ROLE ALL has set, which no dump has. Their values may be secrets.
-    private static final String OF_ALL_ROLES =
-            "SELECT split_part(setting, '=', 1) FROM pg_db_role_setting, unnest(setconfig) setting WHERE setdatabase = 0 AND setrole = 0";
 
     private final Tasks tasks;
     private final Source source;
@@ -95,7 +75,7 @@ final class TrialRun {
             copy.database(schema, DATABASE, source);
             try (SqlClient from = source.connect();
                     SqlClient to = scratch.connect(DATABASE)) {
-                compareDefaults(from, to);
+                new ServerSettings(source, from).store(to, DATABASE, findings);
                 checkBodies(schema, to);
                 for (SourceTable table : SourceTable.shared(from, to)) {
                     copySample(table, scratch);
@@ -122,33 +102,6 @@ final class TrialRun {
                     out.accept("WARNING: " + directory + " was not deleted: " + failure);
                     return;
                 }
-            }
-        }
-    }
-
-    private void compareDefaults(SqlClient from, SqlClient to) throws SQLException {
-        for (String setting : from.column(OF_ALL_ROLES)) {
-            findings.add(
-                    Kind.NOTE,
-                    "a setting of all roles is not moved; set it with ALTER ROLE ALL if you need it",
-                    setting);
-        }
-        if (from.isQuorate()) {
-            return;
-        }
-        if (!from.exists(DefaultTimeZone.READS_FILES)) {
-            findings.add(
-                    Kind.NOTE,
-                    "the source's user cannot read server-wide settings such as TimeZone, which are not moved",
-                    "pg_file_settings");
-            return;
-        }
-        for (List<String> setting : from.rows(DEFAULTS)) {
-            if (!to.exists(IS_DEFAULT, setting.get(0), setting.get(1))) {
-                findings.add(
-                        Kind.NOTE,
-                        "a server-wide setting is not moved; set it with ALTER DATABASE if you need it",
-                        String.join(" = ", setting));
             }
         }
     }

@@ -62,7 +62,7 @@ public final class MigrateCommand {
         @Option(
                 names = "--pg-bin",
                 paramLabel = "DIR",
-                description = "where pg_dump and pg_dumpall are, if not on the PATH")
+                description = "where pg_dump, pg_dumpall and psql are, if not on the PATH")
         private @Nullable Path programs;
 
         @Option(
@@ -160,6 +160,19 @@ public final class MigrateCommand {
         }
     }
 
+    /// A step that ends a move, after which the source refuses writes.
+    abstract static class SwitchingStep extends ComparingStep {
+        @Option(
+                names = "--trial",
+                description =
+                        "leave the source writable and its sessions open, because the application stays there")
+        private boolean isTrial;
+
+        boolean isTrial() {
+            return isTrial;
+        }
+    }
+
     /// `--reverse` for the steps before `finish`.
     static final class ReverseTrial {
         @Option(
@@ -222,9 +235,9 @@ public final class MigrateCommand {
     @Command(
             name = "finish",
             description =
-                    "Copies what the stream does not carry, compares both sides, and ends the subscription.",
+                    "Copies what the stream does not carry, compares both sides, makes the source read-only, and ends the subscription.",
             mixinStandardHelpOptions = true)
-    static final class Finish extends ComparingStep {
+    static final class Finish extends SwitchingStep {
         @Option(
                 names = "--accept-schema-change",
                 description =
@@ -242,7 +255,14 @@ public final class MigrateCommand {
 
         @Override
         public Integer call() throws SQLException, IOException, InterruptedException {
-            migration().finish(acceptsSchemaChange, recopied(), connectionBack(reverse));
+            if (!isTrial()) {
+                migration().finish(acceptsSchemaChange, recopied(), connectionBack(reverse));
+            } else if (reverse == null) {
+                migration().finishTrial(acceptsSchemaChange, recopied());
+            } else {
+                throw new IllegalArgumentException(
+                        "--reverse would send the writes of a --trial to the source; pass only one of them");
+            }
             return 0;
         }
     }

@@ -30,9 +30,10 @@ public final class StandbyCommand {
 
     @Command(
             name = "promote",
-            description = "Makes a standby writable, and ends its subscription.",
+            description =
+                    "Makes a standby writable and its primary read-only, and ends its subscription.",
             mixinStandardHelpOptions = true)
-    static final class Promote extends MigrateCommand.ComparingStep {
+    static final class Promote extends MigrateCommand.SwitchingStep {
         @Option(
                 names = "--primary-lost",
                 description = "do not contact the primary, and list what the standby lacks")
@@ -42,6 +43,8 @@ public final class StandbyCommand {
         public Integer call() throws SQLException, IOException, InterruptedException {
             if (isPrimaryLost) {
                 Standby.promoteAlone(target(), this::print);
+            } else if (isTrial()) {
+                migration().finishTrial(false, recopied());
             } else {
                 migration().finish(false, recopied(), null);
             }

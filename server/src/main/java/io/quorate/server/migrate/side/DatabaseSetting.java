@@ -39,9 +39,13 @@ public record DatabaseSetting(String key) {
     }
 
     public void write(SqlClient cluster, String database, String value) throws SQLException {
-        cluster.execute(
-                "ALTER DATABASE %s SET %s = %s"
-                        .formatted(SqlClient.identifier(database), key, SqlClient.literal(value)));
+        cluster.execute(assignment(database, value));
+    }
+
+    /// Returns the statement that [#write] runs.
+    public String assignment(String database, String value) {
+        return "ALTER DATABASE %s SET %s = %s"
+                .formatted(SqlClient.identifier(database), key, SqlClient.literal(value));
     }
 
     public void reset(SqlClient cluster, String database) throws SQLException {

@@ -2,6 +2,7 @@ package io.quorate.server.migrate.side;
 
 import io.quorate.server.subscription.RootCertificates;
 import io.quorate.sql.internal.replication.ConnectionString;
+import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.tools.CommandSessions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,12 +13,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs `pg_dump` and `pg_dumpall` against either side.
+/// Runs `pg_dump`, `pg_dumpall` and `psql` against either side.
 ///
 /// @param directory null to search the `PATH`
 public record DumpPrograms(@Nullable Path directory) {
+    /// The control character "unit separator".
+    private static final String FIELD_SEPARATOR = "\u001f";
+
     Dump schema(ConnectionString server, Exclusions exclusions)
             throws IOException, InterruptedException {
         List<String> arguments =
@@ -28,12 +34,55 @@ public record DumpPrograms(@Nullable Path directory) {
                                 "--lock-wait-timeout=" + Source.LOCK_WAIT_MILLIS,
                                 "--no-publications",
                                 "--no-subscriptions",
-                                "--no-tablespaces"));
+                                "--no-tablespaces",
+                                "--exclude-schema=" + MigrationNames.FENCE));
         arguments.addAll(exclusions.dumpOptions());
-        return run("pg_dump", server, arguments);
+        // A trigger belongs to its table's schema.
+        return new Dump(
+                run("pg_dump", server, arguments).statements().stream()
+                        .filter(each ->
+                                !each.startsWith("CREATE TRIGGER " + MigrationNames.FENCE + " "))
+                        .toList());
+    }
+
+    /// Runs a query with `psql`, which overrides no setting.
+    List<List<String>> rows(ConnectionString server, String query)
+            throws IOException, InterruptedException {
+        String output =
+                output(
+                        "psql",
+                        server,
+                        List.of(
+                                "--no-psqlrc",
+                                "--no-align",
+                                "--tuples-only",
+                                "--field-separator=" + FIELD_SEPARATOR,
+                                "--record-separator-zero",
+                                "--command=" + query),
+                        UnaryOperator.identity());
+        return Stream.of(output.split("\0", 0))
+                .map(row -> List.of(row.split(FIELD_SEPARATOR, -1)))
+                .toList();
     }
 
     Dump run(String program, ConnectionString server, List<String> arguments)
+            throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(arguments);
+        all.addFirst("--encoding=UTF8");
+        return Dump.parse(
+                output(
+                        program,
+                        server,
+                        all,
+                        settings -> CommandSessions.startupOptions(settings) + " -c TimeZone=UTC"));
+    }
+
+    /// @param startup completes the `options` of the connection string
+    private String output(
+            String program,
+            ConnectionString server,
+            List<String> arguments,
+            UnaryOperator<String> startup)
             throws IOException, InterruptedException {
         Map<String, String> options =
                 new TreeMap<>(RootCertificates.resolve(server, System.getenv()).options());
@@ -44,14 +93,14 @@ public record DumpPrograms(@Nullable Path directory) {
                 new ProcessBuilder(
                         directory == null ? program : directory.resolve(program).toString(),
                         "--no-password",
-                        "--encoding=UTF8",
                         "--dbname=" + new ConnectionString(options));
         builder.command().addAll(arguments);
         // The caller's variables may describe the other side.
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("PG"));
         environment.put("PGPASSWORD", options.getOrDefault("password", ""));
-        environment.put("PGOPTIONS", CommandSessions.startupOptions(settings) + " -c TimeZone=UTC");
+        environment.put("PGOPTIONS", startup.apply(settings));
+        environment.put("PGCLIENTENCODING", "UTF8");
         Path errors = Files.createTempFile("quorate-migrate", ".log");
         Path service = Files.createTempFile("quorate-migrate", ".conf");
         // With a pipe, a frozen command would stall the program while that holds its locks.
@@ -72,7 +121,7 @@ public record DumpPrograms(@Nullable Path directory) {
                 throw new IOException(
                         new String(Files.readAllBytes(errors), StandardCharsets.UTF_8).strip());
             }
-            return Dump.parse(new String(script.readAllBytes(), StandardCharsets.UTF_8));
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException failure) {
             String message = String.valueOf(failure.getMessage());
             String advice =

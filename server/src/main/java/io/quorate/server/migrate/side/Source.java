@@ -105,6 +105,13 @@ public record Source(ConnectionString address, DumpPrograms programs, Exclusions
         }
     }
 
+    /// Runs a query in a session that has the server's and the user's defaults for all settings.
+    /// That includes `search_path`, so the query must qualify every name.
+    public List<List<String>> rowsWithDefaults(String query)
+            throws IOException, InterruptedException {
+        return programs.rows(address, query);
+    }
+
     public Dump roles(SqlClient client) throws SQLException, IOException, InterruptedException {
         boolean withPasswords = client.readsPasswords();
         List<String> arguments = new ArrayList<>(List.of("--roles-only"));

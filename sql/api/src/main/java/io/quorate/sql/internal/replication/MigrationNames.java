@@ -8,6 +8,10 @@ public final class MigrationNames {
     /// The setting of a standby's database: its subscription's name, a space, and [SchemaOutline#hashes] of the primary.
     public static final String STANDBY_SETTING = "quorate_migrate.standby";
 
+    /// Names the fence of a database that a switch has left. It is the first word of [#STANDBY_SETTING] in Quorate, and the
+    /// name of a schema and its triggers in PostgreSQL.
+    public static final String FENCE = "quorate_fence";
+
     /// The `application_name` of the commands. It counts as [#MAINTENANCE_SETTING], which those of release 0.5.0 do not set.
     public static final String APPLICATION = "quorate migrate";
 

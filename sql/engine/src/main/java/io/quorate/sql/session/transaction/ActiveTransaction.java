@@ -127,11 +127,7 @@ public final class ActiveTransaction {
                 new QuorateException(
                         ErrorCode.READ_ONLY_SQL_TRANSACTION,
                         "cannot " + action + " in a read-only transaction");
-        return isOnStandby()
-                ? error.withDetail("The database is a standby.")
-                        .withHint(
-                                "Write to the primary, or run quorate standby promote. To repeat a schema change of the primary, first SET default_transaction_read_only = off.")
-                : error;
+        return isOnStandby() ? standby.explain(error) : error;
     }
 
     /// Whether `ddl_read_wait` lets the transaction's reads wait for schema changes.

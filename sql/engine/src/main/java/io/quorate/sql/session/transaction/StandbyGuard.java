@@ -1,5 +1,6 @@
 package io.quorate.sql.session.transaction;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -8,8 +9,8 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.session.setting.Settings;
 
-/// Tells whether a session may not write because its database is a standby. It asks the node's
-/// newest catalog, so it also covers a session that is older than the standby or its promotion.
+/// Tells whether a session may not write because its database is a standby, or has been left by a
+/// switch. It asks the node's newest catalog, so it also covers a session that is older than that.
 public final class StandbyGuard {
     private static final String READ_ONLY_DEFAULT = "default_transaction_read_only";
 
@@ -51,6 +52,22 @@ public final class StandbyGuard {
     public boolean refusesWrites() {
         Catalog catalog = schemas.catalog();
         return !isExempt && isStandbyIn(catalog) && !isMaintenance(catalog);
+    }
+
+    /// Adds the reason and the next step to the error for a write that the guard refuses.
+    QuorateException explain(QuorateException error) {
+        DatabaseDescriptor found = schemas.catalog().database(database);
+        boolean isFenced =
+                found != null
+                        && found.settings()
+                                .getOrDefault(MigrationNames.STANDBY_SETTING, "")
+                                .startsWith(MigrationNames.FENCE + " ");
+        return isFenced
+                ? error.withDetail("The database is read-only since a switch.")
+                        .withHint("Connect to the database that has taken over.")
+                : error.withDetail("The database is a standby.")
+                        .withHint(
+                                "Write to the primary, or run quorate standby promote. To repeat a schema change of the primary, first SET default_transaction_read_only = off.");
     }
 
     /// Whether the session has turned the database's read-only default off, as it must to repeat a

@@ -69,7 +69,8 @@ final class ManagedServer implements AutoCloseable {
         return server.url(database);
     }
 
-    /// The options that every step of a move from this server needs. `admin` has CREATEROLE, and cannot read passwords.
+    /// The options that every step of a move from this server needs. `admin` has CREATEROLE, and can read neither passwords nor
+    /// the configuration files.
     List<String> options(String database) {
         return options(database, home.resolve(AUTHORITY));
     }
@@ -80,7 +81,8 @@ final class ManagedServer implements AutoCloseable {
                         .formatted(PASSWORD, port(), database, authority),
                 "--pg-bin=" + Prerequisite.postgres(18).require(),
                 "--accept-wider-access",
-                "--accept=pg_authid");
+                "--accept=pg_authid",
+                "--accept=pg_file_settings");
     }
 
     @Override

@@ -316,7 +316,7 @@ final class ManagedSourceTest {
         Await.until("the row or an error arrives", () -> sales(from).size() == 2 || hasFailed());
         assertThat(sales(from)).containsExactly(10L, 20L);
 
-        write("INSERT INTO item VALUES (1)");
+        writePastFence("INSERT INTO item VALUES (1)");
         assertThat(migrate(1, "revert"))
                 .as("the stream is healthy, so another client has written the row")
                 .contains("public.item DIFFERS");
@@ -330,7 +330,7 @@ final class ManagedSourceTest {
         migrate(0, "start");
         assertThat(migrate(1, "finish", "--reverse")).doesNotContain(FOLLOWS, "Finished");
         Sql.execute(to, "INSERT INTO sale (n) VALUES (20)");
-        write("ALTER DEFAULT PRIVILEGES GRANT INSERT ON TABLES TO admin");
+        writePastFence("ALTER DEFAULT PRIVILEGES GRANT INSERT ON TABLES TO admin");
         assertThat(migrate(0, "finish", "--reverse")).contains(FOLLOWS);
         assertThat(sales(from)).containsExactly(10L, 20L);
     }
@@ -340,7 +340,7 @@ final class ManagedSourceTest {
         create("conflict", SALES);
         migrate(0, "start");
         migrate(0, "finish", "--reverse");
-        write("INSERT INTO sale (n) VALUES (-1)");
+        writePastFence("INSERT INTO sale (n) VALUES (-1)");
         Sql.execute(to, "INSERT INTO sale (n) VALUES (20); INSERT INTO item VALUES (1)");
         Await.until("the stream stops", this::hasFailed);
         assertThat(migrate(1, "revert")).contains("(id)=(2) differs in n", "public.item DIFFERS");
@@ -361,7 +361,7 @@ final class ManagedSourceTest {
         create("lost", SALES);
         migrate(0, "start");
         migrate(0, "finish", "--reverse");
-        write(
+        writePastFence(
                 "DO $$ BEGIN EXECUTE (SELECT format('ALTER SUBSCRIPTION %I DISABLE', subname) FROM pg_subscription); END $$");
         Await.until(
                 "the slot is dropped",
@@ -392,6 +392,10 @@ final class ManagedSourceTest {
     /// Writes without statistics, which could arrive late and look like a running application.
     private void write(String sql) throws SQLException {
         Sql.execute(from, "SET track_counts = off; BEGIN; " + sql + "; COMMIT");
+    }
+
+    private void writePastFence(String sql) throws SQLException {
+        write("SET TRANSACTION READ WRITE; SET LOCAL session_replication_role = replica; " + sql);
     }
 
     private boolean targetExists() throws SQLException {

@@ -359,7 +359,7 @@ final class MigrateCommandTest {
                         "only inserts",
                         "one transaction",
                         "scans the table",
-                        "TimeZone = Asia/Tokyo",
+                        "timezone = Asia/Tokyo",
                         "ALTER ROLE old PASSWORD");
         assertThat(
                         Subprocess.run(

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,10 +53,10 @@ final class RepeatedMigrationTest {
             Migration shop = migration(source.database("shop"), url);
             Migration twin = migration(source.database("twin"), url);
             shop.start();
-            shop.finish(false);
+            shop.finishTrial(false, Set.of());
 
             Sql.execute(to, "INSERT INTO t VALUES (-1)");
-            shop.finish(false);
+            shop.finishTrial(false, Set.of());
             assertThatThrownBy(() -> twin.finish(false))
                     .hasMessageContaining("another server or database");
 

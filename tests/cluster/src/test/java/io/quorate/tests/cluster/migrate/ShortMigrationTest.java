@@ -1,6 +1,7 @@
 package io.quorate.tests.cluster.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.tests.cluster.Await;
@@ -46,6 +47,13 @@ final class ShortMigrationTest {
             assertThat(Sql.longs(to, "INSERT INTO t (n) VALUES (50) RETURNING id"))
                     .containsExactly(5L);
             assertThat(Sql.longs(from, "SELECT 1 FROM pg_replication_slots")).isEmpty();
+            assertThatThrownBy(() -> Sql.execute(from, "BEGIN READ WRITE; DELETE FROM t; COMMIT"))
+                    .hasMessageContaining("read-only");
+            assertThat(
+                            Sql.longs(
+                                    to,
+                                    "SELECT 1 FROM pg_db_role_setting WHERE 'TimeZone=Asia/Tokyo' = ANY (setconfig)"))
+                    .hasSize(1);
             Await.until(
                     "the source follows",
                     () -> !Sql.longs(from, "SELECT 1 FROM t WHERE n = 50").isEmpty());

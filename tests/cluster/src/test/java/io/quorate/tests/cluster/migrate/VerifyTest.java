@@ -260,7 +260,7 @@ final class VerifyTest {
 
         Sql.execute(to, "UPDATE t SET n = 1");
         migration().finish(false);
-        write("UPDATE t SET n = 1");
+        writePastFence("UPDATE t SET n = 1");
         assertThatThrownBy(() -> migration().finish(false)).hasMessageContaining("written since");
     }
 
@@ -517,7 +517,7 @@ final class VerifyTest {
                 """);
         migration().start();
         migration().finish(false, Set.of(), target().address(database).withPasswords());
-        write(
+        writePastFence(
                 "DO $$ BEGIN EXECUTE (SELECT format('ALTER SUBSCRIPTION %I DISABLE', subname) FROM pg_subscription); END $$");
         Sql.execute(
                 to,
@@ -533,7 +533,7 @@ final class VerifyTest {
                         "Table 1 of 3",
                         () ->
                                 assertThatThrownBy(() ->
-                                                write(
+                                                writePastFence(
                                                         "SET lock_timeout = 1; INSERT INTO c VALUES (9)"))
                                         .hasMessageContaining("lock timeout"))
                 .revert(named);
@@ -560,7 +560,9 @@ final class VerifyTest {
                         line -> printed.append(line).append('\n'));
         migration.start();
         migration.finish(false, Set.of(), target().address(database).withPasswords());
-        Sql.execute(from, "INSERT INTO a VALUES (1), (9)");
+        Sql.execute(
+                from,
+                "BEGIN READ WRITE; SET LOCAL quorate_migrate.maintenance = on; INSERT INTO a VALUES (1), (9); COMMIT");
         Sql.execute(to, "INSERT INTO a VALUES (1); INSERT INTO b VALUES (2)");
         String rows = "TABLE a UNION ALL TABLE b ORDER BY 1";
         assertThatThrownBy(() -> migration.revert(Set.of("public.a")))
@@ -622,6 +624,10 @@ final class VerifyTest {
     /// Writes without statistics, which could arrive late and look like a running application.
     private void write(String sql) throws SQLException {
         Sql.execute(from, "SET track_counts = off; BEGIN; " + sql + "; COMMIT");
+    }
+
+    private void writePastFence(String sql) throws SQLException {
+        write("SET TRANSACTION READ WRITE; SET LOCAL session_replication_role = replica; " + sql);
     }
 
     private void awaitEqual(String query) {
