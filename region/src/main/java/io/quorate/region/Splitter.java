@@ -143,7 +143,6 @@ final class Splitter {
                         node ->
                                 groups.takesSpareReplicas(node.id())
                                         && rules.admits(keys, node.zone()),
-                        rules.cluster(),
                         group.status().members(),
                         env.node(),
                         env.random());

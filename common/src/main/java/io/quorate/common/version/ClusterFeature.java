@@ -38,6 +38,7 @@ public enum ClusterFeature {
     COUNTED_RESUMPTIONS(8, "a count of how often an index job was resumed"),
     OWNED_CHANGES(8, "a record of DROP OWNED and REASSIGN OWNED for FLASHBACK"),
     BACKUP_ORIGIN(8, "a backup that names its cluster"),
+    ZONE_PATHS(8, "a catalog without the setting that makes zones paths"),
     ;
 
     private final int since;

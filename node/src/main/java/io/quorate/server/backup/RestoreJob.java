@@ -33,8 +33,16 @@ public final class RestoreJob {
     private final JobContext context;
     private final BackupDirectory directory;
     private final BackupLocation location;
+    private final boolean liftsRules;
 
     public RestoreJob(JobContext context, BackupLocation location) {
+        this(context, location, false);
+    }
+
+    /// @param liftsRules whether placement rules that the cluster cannot meet are removed, instead
+    ///     of failing the restore
+    public RestoreJob(JobContext context, BackupLocation location, boolean liftsRules) {
+        this.liftsRules = liftsRules;
         this.context = context;
         this.directory = new BackupDirectory(location);
         this.location = location;
@@ -87,7 +95,7 @@ public final class RestoreJob {
     private long restore(BackupDirectory.Chain chain, ClusterLink link, TaskRunner runner)
             throws IOException {
         BackupService.Point point = new BackupService.Point(chain.last().id(), chain.at());
-        VersionPage catalog = catalog(chain);
+        VersionPage catalog = placeable(catalog(chain), link);
         NavigableMap<ByteSlice, ByteSlice> prefixes = new TreeMap<>();
         runner.exchange();
         link.service()
@@ -165,11 +173,12 @@ public final class RestoreJob {
     /// Returns the number of records.
     private long restorePart(
             BackupDirectory.Chain chain,
-            PartialRestore.Request request,
+            PartialRestore.Request asked,
             ClusterLink link,
             TaskRunner runner)
             throws IOException {
         try {
+            PartialRestore.Request request = asked.withCatalog(placeable(asked.catalog(), link));
             PartialRestore cluster = new PartialRestoreWire(link.service()::restorePart);
             PartialRestore.Plan plan = cluster.begin(request);
             context.output().accept("restoring as of " + Progress.time(chain.at()));
@@ -197,8 +206,19 @@ public final class RestoreJob {
             runner.fail(failure);
             throw failure;
         } finally {
-            release(link, request.id());
+            release(link, asked.id());
         }
+    }
+
+    /// Returns the catalog to restore, without its unmet placement rules if those are to be lifted.
+    private VersionPage placeable(VersionPage catalog, ClusterLink link) {
+        if (!liftsRules) {
+            return catalog;
+        }
+        BackupService.Lifted lifted = link.service().liftUnmetRules(catalog);
+        lifted.messages()
+                .forEach(message -> context.output().accept("if it is restored, " + message));
+        return lifted.catalog();
     }
 
     /// The hold ends by itself, so a failure here does not change the restore's outcome.

@@ -1,5 +1,10 @@
 package io.quorate.raftstore.api;
 
+import io.quorate.common.env.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
 /// A node as another one sees it. The figures are from its last answer, and 0 before the first.
 ///
 /// @param replicas the groups of which it holds a replica, the oracle's included
@@ -12,6 +17,12 @@ public record NodeStatus(
         int leaders,
         long load,
         boolean votesInOracle) {
+    /// Returns the liveness of each of these nodes.
+    public static Map<NodeId, Liveness> livenessOf(List<NodeStatus> nodes) {
+        return nodes.stream()
+                .collect(Collectors.toMap(each -> each.node().id(), NodeStatus::liveness));
+    }
+
     public enum Liveness {
         LIVE,
         /// Missed its last few heartbeats.

@@ -3,7 +3,12 @@ package io.quorate.raftstore.internal;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus.Liveness;
+import io.quorate.raftstore.api.PlacementConfig;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How many replicas some keys have, where those are, and where they are led.
@@ -11,9 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param replicas 0 for [io.quorate.raftstore.api.PlacementConfig#replicas], which is also the least; or [#PRESENT_REPLICAS]
 /// @param replicaZones the zones that may hold the replicas, with those [inside][ZonePaths] them; sorted, and empty for all
 /// @param leaderZone the preferred zone of the leaders; null for none
-/// @param hasLevels whether spreading and the preferred zone read zones as paths; otherwise a slash is part of a plain name
-public record PlacementRule(
-        int replicas, List<String> replicaZones, @Nullable String leaderZone, boolean hasLevels) {
+public record PlacementRule(int replicas, List<String> replicaZones, @Nullable String leaderZone) {
     public static final PlacementRule DEFAULT = new PlacementRule(0, List.of(), null);
 
     /// Stands for as many replicas as a group has, while the wanted number is unknown.
@@ -23,22 +26,12 @@ public record PlacementRule(
         replicaZones = replicaZones.stream().distinct().sorted().toList();
     }
 
-    public PlacementRule(int replicas, List<String> replicaZones, @Nullable String leaderZone) {
-        this(replicas, replicaZones, leaderZone, false);
-    }
-
     public PlacementRule withReplicas(int count) {
-        return count == replicas
-                ? this
-                : new PlacementRule(count, replicaZones, leaderZone, hasLevels);
+        return count == replicas ? this : new PlacementRule(count, replicaZones, leaderZone);
     }
 
     public PlacementRule withLeaderZone(@Nullable String zone) {
-        return new PlacementRule(replicas, replicaZones, zone, hasLevels);
-    }
-
-    PlacementRule withLevels() {
-        return new PlacementRule(replicas, replicaZones, leaderZone, true);
+        return new PlacementRule(replicas, replicaZones, zone);
     }
 
     /// Whether the rule keeps replicas out of some zones.
@@ -59,13 +52,28 @@ public record PlacementRule(
 
     /// Whether the rule has a preferred zone, and this zone lies in it.
     public boolean prefers(String zone) {
-        return leaderZone != null
-                && (hasLevels ? ZonePaths.contains(leaderZone, zone) : leaderZone.equals(zone));
+        return leaderZone != null && ZonePaths.contains(leaderZone, zone);
     }
 
-    /// Returns how much replicas in two zones [crowd][ZonePaths#crowding] each other.
-    public long crowding(String one, String other) {
-        return hasLevels || one.equals(other) ? ZonePaths.crowding(one, other) : 0;
+    /// Whether every zone that another rule admits is admitted by this rule too.
+    public boolean includes(PlacementRule other) {
+        return !isConfined()
+                || (other.isConfined() && other.replicaZones.stream().allMatch(this::admits));
+    }
+
+    /// Lists the active nodes that may hold a replica.
+    public List<NodeId> admittedIn(ClusterMap map) {
+        return map.nodes().values().stream()
+                .filter(node -> node.state() == NodeRecord.State.ACTIVE && admits(node.zone()))
+                .map(NodeRecord::id)
+                .toList();
+    }
+
+    /// Returns how many nodes the rule needs. The default number of replicas shrinks with a
+    /// cluster that has fewer nodes.
+    public int nodesNeededIn(ClusterMap map) {
+        int active = map.nodesIn(NodeRecord.State.ACTIVE).size();
+        return Math.max(replicas, Math.min(PlacementConfig.STANDARD.replicas(), active));
     }
 
     /// Returns 0 for a zone that may hold replicas. Any other is the farther, the fewer levels it shares with one that may.
@@ -80,18 +88,45 @@ public record PlacementRule(
         return least;
     }
 
-    /// Describes how a group with these replicas breaks the rule, as in `has 4 of 5 replicas`; null if it does not. The preferred
-    /// zone is only a preference, and does not count.
-    public @Nullable String violationBy(List<NodeId> holders, ClusterMap map) {
-        for (NodeId holder : holders) {
-            NodeRecord node = map.nodes().get(holder);
-            if (node != null && !admits(node.zone())) {
-                return "has a replica on node %d, outside \"%s\""
-                        .formatted(holder.value(), String.join(",", replicaZones));
+    /// Describes how a group with these replicas breaks the rule, as in `has 4 of 5 replicas`, and
+    /// whether its zones lack the nodes to mend that. Returns null if the group meets the rule. The
+    /// preferred zone is only a preference, and does not count.
+    public @Nullable String violationBy(
+            List<NodeId> holders, ClusterMap map, Map<NodeId, Liveness> liveness) {
+        List<String> faults = new ArrayList<>();
+        String zones = String.join(",", replicaZones);
+        List<NodeRecord> nodes =
+                holders.stream().flatMap(id -> Stream.ofNullable(map.nodes().get(id))).toList();
+        nodes.stream()
+                .filter(node -> !admits(node.zone()))
+                .findFirst()
+                .ifPresent(node ->
+                        faults.add(
+                                "has a replica on node %d, outside \"%s\""
+                                        .formatted(node.id().value(), zones)));
+        if (faults.isEmpty() && holders.size() < replicas) {
+            faults.add("has %d of %d replicas".formatted(holders.size(), replicas));
+        }
+        if (isConfined()) {
+            long lasting =
+                    nodes.stream()
+                            .filter(node -> node.state() == NodeRecord.State.ACTIVE)
+                            .filter(node -> liveness.get(node.id()) != Liveness.DEAD)
+                            .filter(node -> admits(node.zone()))
+                            .count();
+            if (lasting < Math.max(replicas, PlacementConfig.STANDARD.replicas())) {
+                int needed = nodesNeededIn(map);
+                long live =
+                        admittedIn(map).stream()
+                                .filter(node -> liveness.get(node) == Liveness.LIVE)
+                                .count();
+                if (live < needed) {
+                    faults.add(
+                            "needs %d live nodes in \"%s\", which has %d"
+                                    .formatted(needed, zones, live));
+                }
             }
         }
-        return holders.size() < replicas
-                ? "has %d of %d replicas".formatted(holders.size(), replicas)
-                : null;
+        return faults.isEmpty() ? null : String.join(", and ", faults);
     }
 }

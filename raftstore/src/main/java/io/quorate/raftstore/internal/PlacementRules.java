@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.NodeStatus.Liveness;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -73,13 +74,6 @@ public final class PlacementRules {
         return new PlacementRules(colocations, PlacementRule.DEFAULT, Map.of(), List.of());
     }
 
-    /// Returns the same rules for a cluster whose zones [have levels][PlacementRule#hasLevels].
-    public PlacementRules withLevels() {
-        Map<ByteSlice, PlacementRule> changed = new TreeMap<>(borders);
-        changed.replaceAll((_, rule) -> rule.withLevels());
-        return new PlacementRules(colocations, cluster.withLevels(), changed, vacant, claimed);
-    }
-
     public List<Colocation> colocations() {
         return colocations;
     }
@@ -145,13 +139,14 @@ public final class PlacementRules {
             @Nullable KeySpan keys,
             List<NodeId> holders,
             ClusterMap map,
+            Map<NodeId, Liveness> liveness,
             Predicate<PlacementRule> counts) {
         if (keys != null && isVacant(keys)) {
             return null;
         }
         return (keys == null ? Stream.of(ruleOf(null)) : rulesOf(keys))
                 .filter(counts)
-                .flatMap(rule -> Stream.ofNullable(rule.violationBy(holders, map)))
+                .flatMap(rule -> Stream.ofNullable(rule.violationBy(holders, map, liveness)))
                 .findFirst()
                 .orElse(null);
     }
@@ -162,8 +157,7 @@ public final class PlacementRules {
 
     /// Whether zones matter to the placement of any key.
     public boolean hasZones() {
-        return cluster.hasLevels()
-                || !vacant.isEmpty()
+        return !vacant.isEmpty()
                 || distinct.stream()
                         .anyMatch(rule -> rule.isConfined() || rule.leaderZone() != null);
     }

@@ -18,7 +18,7 @@ public final class ZonePaths {
 
     /// Returns how much replicas in two zones crowd each other; 0 if the zones differ in their first level. A sum of these
     /// values orders by the replicas that share the first level, then by those that share the second, and so on.
-    static long crowding(String one, String other) {
+    public static long crowding(String one, String other) {
         long crowding = 0;
         for (int level = sharedLevels(one, other); level > 0; level--) {
             crowding += 1L << (BITS_PER_LEVEL * (LEVELS_MAX - level));

@@ -220,7 +220,7 @@ public final class PlacementLoop {
     }
 
     /// Returns the unmet rules that are listed as a node's problems. A group that only lacks replicas counts as under-replicated
-    /// instead, unless the cluster has too few nodes, as after a restore.
+    /// instead, unless the cluster has too few nodes, as after a recovery.
     private Map<GroupId, String> unmetZoneRules() {
         return unmetRules(PlacementRule::isConfined);
     }
@@ -231,12 +231,14 @@ public final class PlacementLoop {
             return Map.of();
         }
         ClusterMap map = cluster.get();
+        Map<NodeId, NodeStatus.Liveness> liveness = NodeStatus.livenessOf(nodes());
         Map<GroupId, String> unmet = new LinkedHashMap<>();
         for (LocalGroup group : store.groups()) {
             GroupStatus status = group.status();
             String violation =
                     status.leading()
-                            ? rules.violationBy(group.keys(), status.voters(), map, counts)
+                            ? rules.violationBy(
+                                    group.keys(), status.voters(), map, liveness, counts)
                             : null;
             if (violation != null) {
                 unmet.put(group.id(), violation);

@@ -333,11 +333,13 @@ final class ReplicaSurvey {
         List<ReplicaProgress> replicas = store.progress();
         List<NodeId> active = directory.map().nodesIn(NodeRecord.State.ACTIVE);
         WantedVoters wanted = wantedAmong(active.size());
+        NodeRecord asking = directory.map().nodes().get(caller);
         Predicate<ReplicaProgress> needsCaller =
                 replica ->
                         replica.voters().contains(caller)
                                 || (active.contains(caller)
-                                        && wanted.of(replica.keys()) == active.size());
+                                        && wanted.of(replica.keys()) == active.size()
+                                        && wanted.admits(replica.keys(), asking));
         boolean callerLags =
                 replicas.stream()
                         .filter(replica ->
@@ -459,14 +461,16 @@ final class ReplicaSurvey {
         return group != null && group.status().voters().contains(env.node());
     }
 
-    /// The groups that list the node as a voter, and those that lack a voter, because a node that lost a replica is removed from its group.
+    /// The groups that list the node as a voter, and those that lack a voter and may have one there, because a node that lost a replica is removed from its group.
     private List<GroupId> groupsCountingOn(NodeId node) {
         WantedVoters wanted = wantedAmong(directory.map().nodesIn(NodeRecord.State.ACTIVE).size());
+        NodeRecord record = directory.map().nodes().get(node);
         List<GroupId> groups = new ArrayList<>();
         for (LocalGroup group : store.groups()) {
             List<NodeId> voters = group.status().voters();
-            if (voters.contains(env.node())
-                    && (voters.contains(node) || voters.size() < wanted.of(group.keys()))) {
+            boolean lacksNode =
+                    voters.size() < wanted.of(group.keys()) && wanted.admits(group.keys(), record);
+            if (voters.contains(env.node()) && (voters.contains(node) || lacksNode)) {
                 groups.add(group.id());
             }
         }

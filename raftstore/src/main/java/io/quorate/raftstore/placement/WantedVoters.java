@@ -1,6 +1,7 @@
 package io.quorate.raftstore.placement;
 
 import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.internal.PlacementRules;
 import org.jspecify.annotations.Nullable;
 
@@ -19,5 +20,16 @@ record WantedVoters(@Nullable PlacementRules rules, int replicasMin, int nodes) 
                         ? 0
                         : rules.ruleOf(keys).replicas();
         return Math.max(replicasMin, Math.min(nodes, ruled));
+    }
+
+    /// Whether a node may be among a group's wanted voters.
+    ///
+    /// @param keys null for the oracle
+    /// @param node null if it is unknown here
+    boolean admits(@Nullable KeySpan keys, @Nullable NodeRecord node) {
+        if (rules == null || node == null) {
+            return true;
+        }
+        return keys == null ? rules.cluster().admits(node.zone()) : rules.admits(keys, node.zone());
     }
 }

@@ -5,7 +5,7 @@ import io.quorate.common.env.RandomSource;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
-import io.quorate.raftstore.internal.PlacementRule;
+import io.quorate.raftstore.internal.ZonePaths;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,6 @@ public final class ScatterTargets {
     public static @Nullable NodeId choose(
             List<NodeStatus> nodes,
             Predicate<NodeRecord> takesReplicas,
-            PlacementRule rule,
             Membership members,
             NodeId leader,
             RandomSource random) {
@@ -36,23 +35,21 @@ public final class ScatterTargets {
                                 voters.stream()
                                         .anyMatch(voter ->
                                                 !voter.node().id().equals(leader)
-                                                        && mayReplace(each, voter, voters, rule)))
+                                                        && mayReplace(each, voter, voters)))
                         .toList();
         return targets.isEmpty() ? null : targets.get(random.nextInt(targets.size())).node().id();
     }
 
     private static boolean mayReplace(
-            NodeStatus target, NodeStatus follower, List<NodeStatus> voters, PlacementRule rule) {
+            NodeStatus target, NodeStatus follower, List<NodeStatus> voters) {
         return target.replicas() < follower.replicas()
-                && crowding(target, voters, follower, rule)
-                        <= crowding(follower, voters, follower, rule);
+                && crowding(target, voters, follower) <= crowding(follower, voters, follower);
     }
 
-    private static long crowding(
-            NodeStatus node, List<NodeStatus> voters, NodeStatus leaving, PlacementRule rule) {
+    private static long crowding(NodeStatus node, List<NodeStatus> voters, NodeStatus leaving) {
         return voters.stream()
                 .filter(voter -> !voter.equals(leaving))
-                .mapToLong(voter -> rule.crowding(voter.node().zone(), node.node().zone()))
+                .mapToLong(voter -> ZonePaths.crowding(voter.node().zone(), node.node().zone()))
                 .sum();
     }
 }

@@ -29,6 +29,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.ddl.legacy.BackgroundUpgrade;
 import io.quorate.sql.ddl.legacy.ComputedDataUpgrade;
 import io.quorate.sql.ddl.legacy.UpgradeSessions;
+import io.quorate.sql.ddl.legacy.ZoneLevelsUpgrade;
 import io.quorate.sql.ddl.online.JobResumer;
 import io.quorate.sql.ddl.region.PlacementCache;
 import io.quorate.sql.ddl.region.TableBoundaries;
@@ -495,6 +496,7 @@ public final class QuorateSql
         UpgradeSessions upgrading = new UpgradeSessions(env, locks, jobs(), background);
         jobs().schedule(new BackgroundUpgrade(schemas, statistics, upgrading));
         jobs().schedule(new ComputedDataUpgrade(schemas, upgrading));
+        jobs().schedule(new ZoneLevelsUpgrade(schemas, meta));
         jobs().schedule(new JobResumer(schemas, background::resumeIndexJobs));
         jobs().schedule(new VectorIndexJobs(schemas, locks::isHost));
         jobs().schedule(cron);

@@ -111,8 +111,12 @@ final class Plan {
         return PlannedGroup.FILL_COST_MAX * state.config().fillingMax();
     }
 
-    /// Begins to move a replica from `source`, or to add one.
+    /// Begins to move a replica from `source`, or to add one. Does nothing for a target outside the
+    /// group's zones, whatever the reason for the move is.
     void addLearner(PlannedGroup group, StoreTally target, @Nullable StoreTally source) {
+        if (!group.mayBeCopiedTo(target.zone)) {
+            return;
+        }
         group.leader.outgoing += group.fillCost;
         group.plannedTarget = target;
         targets.adjust(target, group.weightOn(target), group.fillCost);

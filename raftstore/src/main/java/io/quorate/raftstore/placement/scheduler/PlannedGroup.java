@@ -7,6 +7,7 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.internal.PlacementRule;
+import io.quorate.raftstore.internal.ZonePaths;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.StoreReport;
 import java.util.ArrayList;
@@ -62,6 +63,10 @@ final class PlannedGroup {
 
     /// The zones that are to hold and lead it, as far as that is possible in this round.
     PlacementRule rule = PlacementRule.DEFAULT;
+
+    /// Whether a repair may leave the zones of [#rule], because those are only where the group is now
+    /// and no rule asks for them.
+    boolean mayLeaveZones;
 
     /// The node that gets a replica or the leadership in this round.
     @Nullable StoreTally plannedTarget;
@@ -165,6 +170,11 @@ final class PlannedGroup {
                 : voters.stream().filter(node -> !isReadyOn(node)).findFirst().orElse(null);
     }
 
+    /// Whether a node in this zone may get a replica.
+    boolean mayBeCopiedTo(String zone) {
+        return mayLeaveZones || rule.admits(zone);
+    }
+
     boolean mayBeLedBy(StoreTally node) {
         return rule.admits(node.zone) && (rule.leaderZone() == null || rule.prefers(node.zone));
     }
@@ -263,11 +273,11 @@ final class PlannedGroup {
         return anchor != null && anchor.voters.contains(node);
     }
 
-    /// How much the voters, apart from `except`, [crowd][PlacementRule#crowding] a replica in a zone.
+    /// How much the voters, apart from `except`, [crowd][ZonePaths#crowding] a replica in a zone.
     long crowdingIn(String zone, @Nullable StoreTally except) {
         long crowding = 0;
         for (StoreTally voter : voters) {
-            crowding += voter == except ? 0 : rule.crowding(voter.zone, zone);
+            crowding += voter == except ? 0 : ZonePaths.crowding(voter.zone, zone);
         }
         return crowding;
     }
@@ -275,6 +285,9 @@ final class PlannedGroup {
     /// Whether replacing `voter` by `successor` brings the group nearer to the zones of its rule. If it stays as near, whether that
     /// spreads the group over zones at least as well, and leaves a voter in its preferred zone.
     boolean keepsSpread(StoreTally voter, StoreTally successor) {
+        if (!mayBeCopiedTo(successor.zone)) {
+            return false;
+        }
         if (distanceTo(successor) != distanceTo(voter)) {
             return distanceTo(successor) < distanceTo(voter);
         }
@@ -334,6 +347,6 @@ final class PlannedGroup {
 
     private long crowdingOf(StoreTally voter, @Nullable StoreTally successor) {
         return crowdingIn(voter.zone, voter)
-                + (successor == null ? 0 : rule.crowding(successor.zone, voter.zone));
+                + (successor == null ? 0 : ZonePaths.crowding(successor.zone, voter.zone));
     }
 }

@@ -65,7 +65,9 @@ public final class Scheduler {
         }
         StoreTally weakest = group.weakestFollower(learner);
         boolean replacesLeaver = weakest != null && weakest.isLeaving();
-        if (!learner.isUsable) {
+        if (!group.mayBeCopiedTo(learner.zone)) {
+            remove(group, learner);
+        } else if (!learner.isUsable) {
             boolean isAwaited =
                     (group.lacksVoters() || replacesLeaver)
                             && !learner.isLeaving()
@@ -109,8 +111,9 @@ public final class Scheduler {
         }
     }
 
-    /// Removes a voter outside the zones from an empty region of new storage, if its successor is away. The writer
-    /// then need not wait for that node, and [#repair] adds it when it returns. A majority of the wanted voters stays.
+    /// Removes a voter outside the zones from an empty region of new storage, if no node inside can
+    /// succeed it now. The writer then need not wait, and [#repair] adds a node when one returns.
+    /// A majority of the wanted voters stays.
     private void leaveForAwayNodes(PlannedGroup group) {
         StoreTally outside = group.isAwaited ? group.weakestFollower(null) : null;
         if (outside == null || group.distanceTo(outside) == 0) {
@@ -120,10 +123,12 @@ public final class Scheduler {
                 plan.staying.stream()
                         .filter(node -> !group.contains(node) && group.distanceTo(node) == 0)
                         .toList();
-        long live = group.voters.stream().filter(node -> node != outside && node.isUsable).count();
+        long liveInside =
+                group.voters.stream()
+                        .filter(node -> node.isUsable && group.distanceTo(node) == 0)
+                        .count();
         if (successors.stream().allMatch(node -> node.isAway)
-                && group.voters.size() + successors.size() > group.wantedVoters
-                && 2 * live > group.wantedVoters) {
+                && 2 * liveInside > group.wantedVoters) {
             remove(group, outside);
         }
     }
@@ -214,7 +219,10 @@ public final class Scheduler {
             return;
         }
         for (StoreTally target : anchor.voters) {
-            if (!group.contains(target) && plan.canFill(group) && plan.targets.isOpen(target)) {
+            if (!group.contains(target)
+                    && group.mayBeCopiedTo(target.zone)
+                    && plan.canFill(group)
+                    && plan.targets.isOpen(target)) {
                 StoreTally replaced = group.weakestFollower(target);
                 if (replaced != null && group.distanceTo(target) <= group.distanceTo(replaced)) {
                     plan.addLearner(group, target, replaced);
@@ -254,7 +262,9 @@ public final class Scheduler {
         PlannedGroup lead = group.lead;
         if (lead != null) {
             for (StoreTally node : plan.usable) {
-                if (!group.contains(node) && (lead.contains(node) || node == lead.plannedTarget)) {
+                if (!group.contains(node)
+                        && group.mayBeCopiedTo(node.zone)
+                        && (lead.contains(node) || node == lead.plannedTarget)) {
                     return node;
                 }
             }

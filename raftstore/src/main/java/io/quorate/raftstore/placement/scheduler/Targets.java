@@ -78,8 +78,9 @@ final class Targets {
         return least;
     }
 
-    /// The emptiest node in the zones that are nearest to those of the group's rule, and among them spread the group best. Null if
-    /// there is none, if those are all busy, or if a nearer node is expected back.
+    /// Returns the emptiest node in those zones of the group's rule that spread the group best, or
+    /// null if there is none or all are busy. A group that [may leave][PlannedGroup#mayLeaveZones]
+    /// its zones gets the nearest other node, unless a nearer one is expected back.
     ///
     /// @param leaving the voter that the new one replaces
     /// @param isNeeded whether a node that is short of space will do
@@ -95,7 +96,7 @@ final class Targets {
                     distance != distanceMin
                             ? Integer.compare(distance, distanceMin)
                             : Long.compare(crowding, crowdingMin);
-            if (order > 0 || !hasOutsider(zone, group)) {
+            if (order > 0 || !group.mayBeCopiedTo(zone.name) || !hasOutsider(zone, group)) {
                 continue;
             }
             StoreTally node = firstOutsider(zone.open, group);

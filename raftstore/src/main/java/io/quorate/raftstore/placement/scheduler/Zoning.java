@@ -72,14 +72,12 @@ final class Zoning {
         KeySpan keys = group.report.keys();
         PlacementRule wanted = keys == null ? rules.cluster() : rules.ruleAt(keys.start());
         group.rule = attainable(wanted);
-        if (keys != null
-                && (findBorders(group, keys) || (group.bytes > 0 && rules.isVacant(keys)))) {
+        boolean awaitsSplit = keys != null && findBorders(group, keys);
+        if (awaitsSplit || (keys != null && group.bytes > 0 && rules.isVacant(keys))) {
             confineToPresentZones(group, wanted.leaderZone());
+            group.mayLeaveZones = !awaitsSplit;
             group.wantedVoters =
                     Math.min(group.wantedVoters, Math.max(plan.votersMin(), group.voters.size()));
-        } else if (wanted.isConfined()
-                && plan.staying.stream().noneMatch(node -> wanted.admits(node.zone))) {
-            confineToPresentZones(group, wanted.leaderZone());
         } else {
             group.isAwaited = keys != null && group.bytes == 0 && rules.isClaimed(keys);
         }
@@ -109,8 +107,7 @@ final class Zoning {
                 Stream.concat(group.voters.stream(), Stream.ofNullable(group.learner))
                         .map(node -> node.zone)
                         .toList();
-        group.rule =
-                attainable(new PlacementRule(0, present, leaderZone, rules.cluster().hasLevels()));
+        group.rule = attainable(new PlacementRule(0, present, leaderZone));
     }
 
     /// Returns a rule's [locality][PlacementRule#locality], with the cluster's preferred zone or none if its own cannot lead.

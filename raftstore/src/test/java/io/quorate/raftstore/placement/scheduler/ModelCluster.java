@@ -65,9 +65,6 @@ final class ModelCluster {
 
     PlacementRules rules = PlacementRules.NONE;
 
-    /// Whether zones are paths.
-    boolean hasLevels;
-
     PlacedRegions.Limits limits = new PlacedRegions.Limits(512L << 20, 1);
 
     /// The keys of one second's requests, which set the load of the groups; null if that is set by other means.
@@ -431,9 +428,6 @@ final class ModelCluster {
             }
         }
         reports.forEach(this::measure);
-        if (hasLevels && !rules.cluster().hasLevels()) {
-            rules = rules.withLevels();
-        }
         Home.Goal goal = home.round(new Roster(nodes), rules);
         lastHome = goal == null ? lastHome : goal.home();
         return new ClusterState(

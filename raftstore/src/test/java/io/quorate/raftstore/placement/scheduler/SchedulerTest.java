@@ -100,7 +100,7 @@ class SchedulerTest {
                     1 2                | 1a 2b 3a/x 4ab   | learner 4
                     """)
     void nextStep(String members, String nodes, String expected) {
-        assertThat(describe(stateUnder(PlacementRules.NONE.withLevels(), nodes, report(members))))
+        assertThat(describe(stateUnder(PlacementRules.NONE, nodes, report(members))))
                 .isEqualTo(expected);
     }
 
@@ -117,13 +117,15 @@ class SchedulerTest {
                     # A node in the zone that is expected back is waited for.
                     1 2 3           | 1e 2e 3e! 4u 5e?          | nothing
                     1 2             | 1e 2e 3e? 4u              | nothing
-                    # A rule that cannot be met costs no replica.
+                    # A rule that cannot be met removes no voter, and adds none outside.
                     1 2 3           | 1e 2e 3u                  | nothing
-                    1 2             | 1e 2e 3u                  | learner 3
-                    1 2 3           | 1e 2e 3e! 4u              | learner 4
-                    1 2 3           | 1e 2e 3e! 4u 5e#          | learner 4
-                    # Where no node is in the zone, the replicas stay in theirs.
+                    1 2             | 1e 2e 3u                  | nothing
+                    1 2 learner 3   | 1e 2e 3u                  | remove 3
+                    1 2 3           | 1e 2e 3e! 4u              | nothing
+                    1 2 3           | 1e 2e 3e# 4u              | nothing
+                    1 2 3           | 1e 2e 3e! 4u 5e#          | nothing
                     1 2 3           | 1a 2a 3a 4b 5c            | nothing
+                    1 2 3           | 1a 2a 3a! 4a 5c           | nothing
                     """)
     void nextStepOfAGroupConfinedToZoneE(String members, String nodes, String expected) {
         PlacementRule rule = new PlacementRule(0, List.of("e"), null);

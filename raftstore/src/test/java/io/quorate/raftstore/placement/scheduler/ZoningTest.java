@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,15 +122,11 @@ class ZoningTest {
     }
 
     @Test
-    void aSlashSeparatesLevelsOnlyInAClusterThatHasThem() {
+    void aSlashSeparatesLevels() {
         ModelCluster cluster = new ModelCluster(1);
         cluster.addNodesIn("eu/a", "eu/b", "eu/c", "us/a");
         cluster.addRegion();
         cluster.rules = ledIn("us", Map.of());
-        cluster.converge();
-        assertThat(sitesOf(cluster, TABLE.start())).containsExactly("eu", "eu", "eu");
-
-        cluster.hasLevels = true;
         cluster.converge();
         assertThat(sitesOf(cluster, TABLE.start())).containsExactly("eu", "eu", "us");
         assertThat(cluster.regionOf(TABLE.start()).leader().value()).isEqualTo(4);
@@ -184,6 +181,53 @@ class ZoningTest {
         assertThat(sitesOf(cluster, TABLE.start())).containsExactly("eu", "eu", "eu");
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void slicesWithoutASpareNodeWaitInTheirSiteForOne(long seed) {
+        ModelCluster cluster = threeSites(seed);
+        cluster.kill(9);
+        cluster.rules = new Tenants(3).rules();
+        cluster.setRule(TABLE, IN_EU);
+        cluster.capacity = 100;
+        cluster.requests =
+                IntStream.range(0, 240).mapToObj(i -> Tenants.key(i % 3, i * 37 % 80)).toList();
+        cluster.converge();
+        cluster.invariant = () -> assertInEu(cluster);
+
+        NodeId lost = new NodeId(1 + 3 * (int) (seed % 3));
+        cluster.kill(lost.value());
+        cluster.converge();
+        assertThat(cluster.regionOf(TABLE.start()).members().voters()).contains(lost);
+
+        cluster.revive(9);
+        cluster.converge();
+        assertThat(cluster.groups).noneMatch(group -> group.members().contains(lost));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mars, 0", "eu/c, 1", "eu/a, 2"})
+    void aStoredRuleThatCannotBeMetCopiesOnlyIntoItsZones(String zone, int nodesInside) {
+        ModelCluster cluster = threeSites(1);
+        cluster.splitAt(TABLE.start());
+        cluster.splitAt(TABLE.end());
+        List<NodeId> before = cluster.regionOf(TABLE.start()).members().all();
+        PlacementRule rule = new PlacementRule(0, List.of(zone), null);
+        Predicate<NodeId> isInside = node -> rule.admits(cluster.record(node).zone());
+        cluster.setRule(TABLE, rule);
+        cluster.invariant =
+                () ->
+                        assertThat(cluster.regionOf(TABLE.start()).members().all())
+                                .allMatch(isInside.or(before::contains));
+        cluster.converge();
+        cluster.kill(2);
+        cluster.converge();
+
+        assertThat(cluster.regionOf(TABLE.start()).members().voters())
+                .hasSize(3)
+                .filteredOn(isInside)
+                .hasSize(nodesInside);
+    }
+
     @Test
     void theDataOfADroppedTableStaysInItsSiteUntilItIsCollected() {
         ModelCluster cluster = threeSites(1);
@@ -233,7 +277,6 @@ class ZoningTest {
     private static ModelCluster threeSites(long seed) {
         ModelCluster cluster = new ModelCluster(seed);
         cluster.addNodesIn("eu/a", "us/a", "ap/a", "eu/b", "us/b", "ap/b", "eu/c", "us/c", "eu/a");
-        cluster.hasLevels = true;
         cluster.addRegion();
         return cluster;
     }

@@ -29,6 +29,10 @@ import picocli.CommandLine.Spec;
 public final class DecommissionCommand implements Callable<Integer> {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int POLLS_PER_ESTIMATE = 8;
+
+    /// After this many polls without progress, the command shows what is wrong with the cluster.
+    private static final int STALLED_POLLS = 40;
+
     private static final int RECONNECTS_MAX = 40;
 
     @Spec private @Nullable CommandSpec spec;
@@ -44,6 +48,8 @@ public final class DecommissionCommand implements Callable<Integer> {
     private String shown = "";
     private int shownPercent = -1;
     private int polls;
+    private int lastProgressPoll;
+    private List<String> shownReasons = List.of();
 
     @Override
     public Integer call() throws SQLException {
@@ -63,7 +69,9 @@ public final class DecommissionCommand implements Callable<Integer> {
                 while (!isRemoved(ClusterOptions.nodes(connection))) {
                     failures = 0;
                     if (polls++ % POLLS_PER_ESTIMATE == 0) {
-                        showEstimate(ClusterStatus.read(connection));
+                        ClusterStatus status = ClusterStatus.read(connection);
+                        showEstimate(status);
+                        showObstacles(status.health().reasons());
                     }
                     LockSupport.parkNanos(POLL_NANOS);
                 }
@@ -109,13 +117,24 @@ public final class DecommissionCommand implements Callable<Integer> {
         for (HealthReport.Progress progress : status.health().progress()) {
             if (progress.node() == node && progress.percent() != shownPercent) {
                 shownPercent = progress.percent();
+                lastProgressPoll = polls;
                 print(progress.description());
             }
         }
     }
 
+    private void showObstacles(List<String> reasons) {
+        if (polls - lastProgressPoll >= STALLED_POLLS) {
+            reasons.stream()
+                    .filter(reason -> !shownReasons.contains(reason))
+                    .forEach(reason -> print("waiting: " + reason));
+            shownReasons = reasons;
+        }
+    }
+
     private void show(String progress) {
         if (!progress.equals(shown)) {
+            lastProgressPoll = polls;
             shown = progress;
             print(progress);
         }

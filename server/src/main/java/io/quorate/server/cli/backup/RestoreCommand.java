@@ -50,6 +50,12 @@ public final class RestoreCommand implements Callable<Integer> {
                     "only verify the files and show the times that they cover; needs no cluster")
     private boolean check;
 
+    @Option(
+            names = "--lift-placement-rules",
+            description =
+                    "remove the placement rules that this cluster has too few nodes for, instead of failing; their rows may then be stored in any zone")
+    private boolean liftsRules;
+
     @Override
     public Integer call() throws IOException {
         try (BackupLocation location = access.open(source)) {
@@ -61,7 +67,8 @@ public final class RestoreCommand implements Callable<Integer> {
         RestoreJob job =
                 new RestoreJob(
                         options.context(Objects.requireNonNull(spec).commandLine().getOut()),
-                        location);
+                        location,
+                        liftsRules);
         Timestamp at = time == null ? null : timestamp(job, time);
         PartialRestore.Selection selection = part.selection();
         if (check && selection != null) {

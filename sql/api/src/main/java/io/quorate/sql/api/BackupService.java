@@ -36,6 +36,16 @@ public interface BackupService {
         return ByteSlice.EMPTY;
     }
 
+    /// A backup's catalog without the placement rules that the cluster cannot meet.
+    ///
+    /// @param messages describe each rule that has changed
+    record Lifted(VersionPage catalog, List<String> messages) {}
+
+    /// Changes nothing in the cluster.
+    ///
+    /// @param catalog the values of [#CATALOG] in a backup
+    Lifted liftUnmetRules(VersionPage catalog);
+
     /// Closes an empty cluster to SQL clients, or finds it closed for the same point. Returns the ranges that the
     /// catalog's indexes have, in key order.
     ///

@@ -31,6 +31,7 @@ public final class BackupWire implements BackupService {
     /// The ranges of a backup are prefixes, so each has an end.
     private static final Codec<KeyRange> RANGE = Codecs.record(KeyRange.class).with("end", BYTES);
 
+    private static final Codec<Lifted> LIFTED = Codecs.of(Lifted.class);
     private static final Codec<List<KeyRange>> RANGES = Codecs.list(RANGE);
     private static final Codec<Plan> PLAN =
             Codecs.record(Plan.class)
@@ -71,6 +72,9 @@ public final class BackupWire implements BackupService {
     @Tag(33)
     record ControlJob(ByteSlice control) implements Call {}
 
+    @Tag(34)
+    record LiftRules(VersionPage catalog) implements Call {}
+
     private final UnaryOperator<ByteSlice> transport;
 
     /// @param transport takes a request to [#serve] and returns its reply
@@ -98,6 +102,8 @@ public final class BackupWire implements BackupService {
             case Release(long backup) -> service.release(backup);
             case BeginRestore(Point point, long nextId, VersionPage catalog) ->
                     RANGES.write(service.beginRestore(point, nextId, catalog), reply);
+            case LiftRules(VersionPage catalog) ->
+                    LIFTED.write(service.liftUnmetRules(catalog), reply);
             case Split(ByteSlice key) -> service.split(key);
             case Ingest(Point point, VersionPage rows) -> service.ingest(point, rows);
             case FinishRestore(Point point, VersionPage catalog) ->
@@ -140,6 +146,11 @@ public final class BackupWire implements BackupService {
             }
             throw refused;
         }
+    }
+
+    @Override
+    public Lifted liftUnmetRules(VersionPage catalog) {
+        return LIFTED.read(call(new LiftRules(catalog)));
     }
 
     @Override

@@ -44,6 +44,10 @@ public interface PartialRestore {
             Selection selection,
             VersionPage catalog,
             @Added(1) @Nullable Parts parts) {
+        public Request withCatalog(VersionPage other) {
+            return new Request(id, at, selection, other, parts);
+        }
+
         public List<String> tables() {
             return parts != null ? parts.tables() : Stream.ofNullable(selection.table()).toList();
         }

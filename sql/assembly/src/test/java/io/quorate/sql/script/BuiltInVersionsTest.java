@@ -37,6 +37,9 @@ public final class BuiltInVersionsTest {
             Path.of("../catalog/src/main/resources/io/quorate/sql/version/released.tsv");
     private static final int LINE_CHARS_MAX = 120;
 
+    /// The objects that were removed on purpose. The changelog has an upgrade step for each.
+    private static final Set<String> REMOVED = Set.of("SETTING zone_levels");
+
     private final LoneNode node = new LoneNode();
 
     /// Returns the cluster version of the last release.
@@ -55,6 +58,7 @@ public final class BuiltInVersionsTest {
                 Stream.of(words).skip(1).forEach(object -> released.add(words[0] + " " + object));
             }
         }
+        released.removeAll(REMOVED);
         assertThat(released)
                 .as("removed, or not counted as part of %s", LAST_RELEASE)
                 .filteredOn(each ->

@@ -160,6 +160,11 @@ public final class Backups implements BackupService {
     }
 
     @Override
+    public Lifted liftUnmetRules(VersionPage catalog) {
+        return restores.liftUnmetRules(catalog);
+    }
+
+    @Override
     public List<KeyRange> beginRestore(Point point, long nextId, VersionPage catalog) {
         return restores.begin(point, nextId, catalog);
     }

@@ -17,7 +17,10 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.CatalogVersions;
+import io.quorate.sql.ddl.placement.LiftedRules;
 import io.quorate.sql.ddl.placement.NewStorage;
+import io.quorate.sql.ddl.placement.RuleChange;
+import io.quorate.sql.ddl.placement.RuleCheck;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.row.Keys;
@@ -87,6 +90,7 @@ final class Restores {
         List<KeyRange> ranges = rangesOf(restored);
         // A restore that is refused must not move the oracle.
         own.dryRun(transaction -> close(transaction, point));
+        new RuleCheck(meta).require(RuleChange.allIn(restored));
         moveClockPast(point.at());
         RestoreState state = changeCatalog(transaction -> close(transaction, point));
         if (state.phase() == Phase.CLOSING) {
@@ -105,6 +109,17 @@ final class Restores {
         log.info("restore begins at={} indexes={}", point.at(), ranges.size());
         Events.info(env, "restore", "a restore of the cluster began");
         return ranges;
+    }
+
+    /// See [BackupService#liftUnmetRules].
+    BackupService.Lifted liftUnmetRules(VersionPage catalog) {
+        Map<ByteSlice, ByteSlice> rows = rowsOf(catalog);
+        CatalogImage.requireReadable(rows, env.clusterVersion());
+        LiftedRules lifted = new LiftedRules(store.of(rows), new RuleCheck(meta));
+        lifted.rows().forEach(row -> rows.compute(row.key(), (_, _) -> row.value()));
+        VersionPage.Builder page = new VersionPage.Builder();
+        rows.forEach((key, value) -> page.add(key, Timestamp.ZERO, value));
+        return new BackupService.Lifted(page.take(), lifted.messages());
     }
 
     void ingest(BackupService.Point point, VersionPage rows) {

@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
@@ -37,6 +38,7 @@ public final class PlacementView {
     private static final long OID = 13_937;
 
     private final ClusterMap map;
+    private final Map<NodeId, NodeStatus.Liveness> liveness;
 
     /// By their first keys.
     private final NavigableMap<ByteSlice, RegionStatus> regions = new TreeMap<>();
@@ -44,6 +46,7 @@ public final class PlacementView {
     private PlacementView(RegionClient client, ClusterMeta meta) {
         ClusterNodes membership = meta.membership();
         map = membership == null ? ClusterMap.ofIds(meta.nodes()) : membership.map();
+        liveness = membership == null ? Map.of() : NodeStatus.livenessOf(membership.status());
         for (RegionStatus status : client.describe(KeyRange.ALL)) {
             regions.put(status.region().range().start(), status);
         }
@@ -109,7 +112,7 @@ public final class PlacementView {
         }
         List<String> problems = new ArrayList<>();
         for (RegionStatus status : own.values()) {
-            String violation = rule.violationBy(status.region().replicas(), map);
+            String violation = rule.violationBy(status.region().replicas(), map, liveness);
             if (violation != null) {
                 problems.add("region " + status.region().id().value() + " " + violation);
             }

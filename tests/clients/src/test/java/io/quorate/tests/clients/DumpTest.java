@@ -322,10 +322,10 @@ class DumpTest {
                 """
                 ALTER DATABASE dump_placed SET leader_zone = 'eu-1';
                 ALTER DATABASE dump_placed SET replicas = 3;
-                ALTER DATABASE dump_placed SET replica_zones = 'eu-1, US 1';
+                ALTER DATABASE dump_placed SET replica_zones = '*';
                 CREATE TABLE tenant (id int PRIMARY KEY) WITH (colocation_group = 'it''s, a=b');
                 CREATE TABLE audit (tenant int PRIMARY KEY) WITH (colocation_group = 'it''s, a=b');
-                CREATE TABLE apart (tenant int PRIMARY KEY REFERENCES tenant) WITH (colocate = off, replica_zones = 'eu/a, eu/b');
+                CREATE TABLE apart (tenant int PRIMARY KEY REFERENCES tenant) WITH (colocate = off, replica_zones = '*');
                 CREATE TABLE event (tenant int PRIMARY KEY REFERENCES tenant) PARTITION BY HASH (tenant) WITH (leader_zone = 'US 1');
                 CREATE TABLE event0 PARTITION OF event FOR VALUES WITH (MODULUS 1, REMAINDER 0);
                 CREATE MATERIALIZED VIEW total WITH (leader_zone = 'asia', reference) AS SELECT 1
@@ -346,8 +346,8 @@ class DumpTest {
                         "it's, a=b|audit|US 1",
                         "|event0|US 1",
                         "total|{leader_zone=asia,reference=true}",
-                        "replica_zones=eu/a,eu/b",
-                        "eu-1,US 1")
+                        "replica_zones=*",
+                        " *")
                 .doesNotContain("|apart|");
 
         String dump = folder.resolve("dump.sql").toString();

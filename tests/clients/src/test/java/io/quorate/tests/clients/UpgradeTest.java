@@ -134,7 +134,8 @@ class UpgradeTest {
         try (LocalCluster cluster = start(data);
                 Connection connection = connect(cluster, 0)) {
             awaitOwnStorage(cluster, "quorate", "sales");
-            servesObjectsOfSecondFixture(SECOND, cluster);
+            readsAsRecorded(SECOND, cluster, 1);
+            servesObjectsOfSecondFixture(cluster);
             assertThat(query(connection, "SHOW REGIONS FROM TABLE shop.orders"))
                     .anyMatch(region -> region.contains("|orders/10|orders/30|"));
             alters(connection);
@@ -151,7 +152,8 @@ class UpgradeTest {
             command("restore", backups, cluster);
             readsAsRecorded(SECOND, cluster, 0);
             awaitOwnStorage(cluster, "quorate", "sales");
-            servesObjectsOfSecondFixture(SECOND, cluster);
+            readsAsRecorded(SECOND, cluster, 1);
+            servesObjectsOfSecondFixture(cluster);
             checksDatabases(cluster);
         }
     }
@@ -233,6 +235,7 @@ class UpgradeTest {
         unpack(fixture.resolve("data.zip"), data);
         try (LocalCluster cluster = start(data);
                 Connection connection = connect(cluster, 0)) {
+            readsAsRecorded(fixture, cluster, 1);
             servesLaterFixture(fixture, cluster);
             String token = query(connection, "SELECT xmin FROM customer WHERE id = 1").getFirst();
             String update =
@@ -256,7 +259,18 @@ class UpgradeTest {
         Path key = Files.createTempFile(data, "backup", ".key");
         Files.write(key, Files.readAllBytes(fixture.resolve("backup.key")));
         try (LocalCluster cluster = start(data)) {
-            command("restore", backups, cluster, "--backup-key-file=" + key);
+            command(
+                    "restore",
+                    backups,
+                    cluster,
+                    "--backup-key-file=" + key,
+                    "--lift-placement-rules");
+            // No node of this cluster is in the zone of the partition `parcel_near`.
+            assertThat(reads(fixture, cluster, 1))
+                    .containsExactlyElementsOf(
+                            Files.readAllLines(fixture.resolve("reads.out"), UTF_8).stream()
+                                    .map(line -> line.replace("{replica_zones=eu/de}", "null"))
+                                    .toList());
             servesLaterFixture(fixture, cluster);
             checksDatabases(cluster);
         }
@@ -288,7 +302,7 @@ class UpgradeTest {
 
     private static void servesLaterFixture(Path fixture, LocalCluster cluster)
             throws IOException, SQLException {
-        servesObjectsOfSecondFixture(fixture, cluster);
+        servesObjectsOfSecondFixture(cluster);
         try (Connection sales = connect(cluster, 1, "sales?user=quorate");
                 Connection routines = connect(cluster, 2, "routines?user=quorate")) {
             execute(sales, "UPDATE note SET body = 'edited' WHERE id = 2");
@@ -415,9 +429,8 @@ class UpgradeTest {
         fails(connection, "2BP01", "ALTER TABLE stock DROP amount");
     }
 
-    private static void servesObjectsOfSecondFixture(Path fixture, LocalCluster cluster)
+    private static void servesObjectsOfSecondFixture(LocalCluster cluster)
             throws IOException, SQLException {
-        readsAsRecorded(fixture, cluster, 1);
         keepsLogins(cluster);
         try (Connection connection = connect(cluster, 2);
                 Connection sales = connect(cluster, 0, "sales?user=quorate")) {

@@ -28,9 +28,6 @@ public record TablePlacement(
 
     public static final List<String> RULE = List.of(REPLICAS, REPLICA_ZONES, LEADER_ZONE);
 
-    /// The cluster's setting that says whether zones are paths: `on`, `off` or `auto`.
-    public static final String ZONE_LEVELS = "zone_levels";
-
     /// The value of [#REPLICA_ZONES] that lifts an inherited restriction.
     public static final String ALL_ZONES = "*";
 

@@ -4,10 +4,12 @@ import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.ZonePaths;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -42,17 +44,20 @@ public final class InheritedRules {
         return rule;
     }
 
-    /// Whether zones [have levels][PlacementRule#hasLevels]. By default they do once `replica_zones` is set anywhere, so that a
-    /// cluster of an earlier release keeps its placement even if its zones' names have slashes.
-    public static boolean hasZoneLevels(Catalog catalog) {
-        return switch (catalog.settings().getOrDefault(TablePlacement.ZONE_LEVELS, "auto")) {
-            case "on" -> true;
-            case "off" -> false;
-            default ->
-                    catalog.schemas().stream().anyMatch(schema -> ofDatabase(schema).isConfined())
-                            || catalog.tables().stream()
-                                    .anyMatch(table -> table.placement().replicaZones() != null);
-        };
+    /// Returns the `replica_zones` that restored data must get as its own, so as to stay in the zones
+    /// that it had. Returns null if the rule that it would have keeps it there anyway.
+    public static @Nullable String zonesToKeep(PlacementRule former, PlacementRule restored) {
+        return former.includes(restored) ? null : String.join(",", former.replicaZones());
+    }
+
+    /// Returns a database with another value for one [part of its rule][TablePlacement#RULE].
+    ///
+    /// @param value null to inherit the part
+    public static DatabaseDescriptor withPart(
+            DatabaseDescriptor database, String part, @Nullable String value) {
+        Map<String, String> settings = new LinkedHashMap<>(database.settings());
+        settings.compute(part, (_, _) -> value);
+        return database.withSettings(settings);
     }
 
     /// Drops a preferred zone that may hold no replica.

@@ -62,6 +62,23 @@ public final class NewStorage {
         return this;
     }
 
+    /// Adds the storages that an earlier catalog had, each with the rule that it had there.
+    NewStorage addDropped(Catalog earlier) {
+        for (Change<Long, TableDescriptor> change : committed.tablesChangedSince(earlier)) {
+            TableDescriptor table = change.before();
+            if (table != null) {
+                add(table, earlier.schema(earlier.databaseOfTable(table.oid(), Catalog.SHARED)));
+            }
+        }
+        for (Change<Long, DatabaseDescriptor> change :
+                committed.databasesByOid().changesSince(earlier.databasesByOid())) {
+            if (change.after() == null) {
+                addLargeObjects(earlier.schema(change.key()));
+            }
+        }
+        return this;
+    }
+
     /// Adds all storages of a catalog that is to replace the committed one.
     public NewStorage addAll(Catalog restored) {
         for (Schema schema : restored.schemas()) {

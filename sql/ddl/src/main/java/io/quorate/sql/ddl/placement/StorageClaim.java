@@ -5,6 +5,7 @@ import io.quorate.sql.catalog.Catalog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Gives a placement rule to keys that no committed table has. The catalog stores claims among the
 /// cluster's settings, so they reach the scheduler as all other rules do.
@@ -42,6 +43,13 @@ public record StorageClaim(Kind kind, long storage, PlacementRule rule, long mad
                 .toList();
     }
 
+    /// Returns the rule of the exact claim of a storage; null if the catalog has no such claim.
+    public static @Nullable PlacementRule ruleOf(long storage, Catalog catalog) {
+        String key = keyOf(Kind.EXACT, storage);
+        String value = catalog.settings().get(key);
+        return value == null ? null : parse(key, value).rule();
+    }
+
     private static StorageClaim parse(String key, String value) {
         String[] name = key.split(":", -1);
         String[] fields = value.split(SEPARATOR, -1);
@@ -55,6 +63,10 @@ public record StorageClaim(Kind kind, long storage, PlacementRule rule, long mad
     }
 
     public String key() {
+        return keyOf(kind, storage);
+    }
+
+    private static String keyOf(Kind kind, long storage) {
         return PREFIX + kind + ":" + storage;
     }
 

@@ -25,6 +25,7 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -43,6 +44,9 @@ import java.util.stream.Collectors;
 /// 4. The commit that gives the storage to a table removes the claim. Without such a commit, the
 ///    claim [expires][#expired] when garbage collection has deleted the rows.
 ///
+/// The storage of a temporary table and of a dropped one is in no catalog either, and keeps a claim
+/// until its rows are gone.
+///
 /// @param rulesOf derives the rules of a committed catalog, with its claims
 public record StoragePlacement(
         Env env,
@@ -60,11 +64,41 @@ public record StoragePlacement(
 
     private static final long SPARE_MILLIS = 60_000;
 
-    /// Returns whether storage with this rule has to be claimed before it is written.
+    public RuleCheck check() {
+        return new RuleCheck(meta);
+    }
+
+    /// Returns whether storage with this rule has to be claimed before it is written. A stored rule
+    /// whose zones have no nodes for a majority gets no claim, so that its table can be rebuilt.
     public boolean needsClaim(PlacementRule rule) {
         return rule.isConfined()
                 && ClusterFeature.STORAGE_CLAIMS.isActive(env)
-                && !nodesIn(rule).isEmpty();
+                && 2 * nodesIn(rule).size() > InheritedRules.replicasOf(rule);
+    }
+
+    /// Returns claims for the confined storages that a change of the catalog drops or replaces. A rule
+    /// that cannot be met ends with its table, so that it no longer degrades the cluster.
+    public List<StorageClaim> claimDropped(
+            Catalog before, Catalog after, Supplier<Timestamp> clock) {
+        SortedMap<Long, PlacementRule> dropped = new NewStorage(after).addDropped(before).rules();
+        Map<PlacementRule, Boolean> isKept = new HashMap<>();
+        dropped.values()
+                .removeIf(rule ->
+                        !isKept.computeIfAbsent(
+                                rule,
+                                _ ->
+                                        needsClaim(rule)
+                                                && check().shortageOf(rule, /* countsDead= */ false)
+                                                        == null));
+        return dropped.isEmpty() ? List.of() : exactClaims(dropped, clock.get());
+    }
+
+    private static List<StorageClaim> exactClaims(
+            SortedMap<Long, PlacementRule> storages, Timestamp now) {
+        return storages.entrySet().stream()
+                .map(each ->
+                        new StorageClaim(Kind.EXACT, each.getKey(), each.getValue(), now.millis()))
+                .toList();
     }
 
     /// Returns the claims to store for some storages, and a spare claim after the last.
@@ -72,9 +106,7 @@ public record StoragePlacement(
     /// @param storages not empty
     public static List<StorageClaim> claim(
             SortedMap<Long, PlacementRule> storages, Catalog catalog, Timestamp now) {
-        List<StorageClaim> claims = new ArrayList<>();
-        storages.forEach((storage, rule) ->
-                claims.add(new StorageClaim(Kind.EXACT, storage, rule, now.millis())));
+        List<StorageClaim> claims = new ArrayList<>(exactClaims(storages, now));
         StorageClaim last = claims.getLast();
         long spareStart = last.storage();
         for (StorageClaim old : StorageClaim.allIn(catalog)) {
@@ -88,14 +120,13 @@ public record StoragePlacement(
         return claims;
     }
 
-    /// Waits until the regions of claimed storages are in their zones, as far as those have nodes.
-    /// Throws 55000 if the regions do not get there.
+    /// Waits until the regions of storages are in their zones. Throws 55000 if they do not get there.
     public void await(SortedMap<Long, PlacementRule> storages, Supplier<Catalog> catalog) {
         SortedMap<Long, PlacementRule> pending = new TreeMap<>(storages);
         Backoff backoff = new Backoff(env, POLL_NANOS_MIN, POLL_NANOS_MAX);
         long stepsLeftMin = Long.MAX_VALUE;
         while (true) {
-            long stepsLeft = removePlaced(pending, rulesOf.apply(catalog.get()));
+            long stepsLeft = removePlaced(pending, catalog.get());
             if (pending.isEmpty()) {
                 return;
             }
@@ -112,11 +143,16 @@ public record StoragePlacement(
     }
 
     /// Removes the storages that may be written now, and returns the steps left for the others.
-    private long removePlaced(SortedMap<Long, PlacementRule> pending, PlacementRules rules) {
+    private long removePlaced(SortedMap<Long, PlacementRule> pending, Catalog catalog) {
+        PlacementRules rules = rulesOf.apply(catalog);
         long total = 0;
         List<RegionLocation> found = List.of();
         for (Map.Entry<Long, PlacementRule> storage : new TreeMap<>(pending).entrySet()) {
-            KeyRange keys = Keys.ofStorage(storage.getKey());
+            long number = storage.getKey();
+            KeyRange keys =
+                    catalog.database(number) == null
+                            ? Keys.ofStorage(number)
+                            : KeyRange.prefix(Keys.ofLargeObjects(number));
             if (found.size() != 1
                     || !found.getFirst().region().range().intersect(keys).equals(keys)) {
                 found = regions.askLeadersOf(keys);
@@ -138,12 +174,9 @@ public record StoragePlacement(
     /// The split counts even if all replicas are inside. It shows that the scheduler knows the claim,
     /// and so has no older move under way.
     private long stepsLeft(RegionLocation location, PlacementRule rule, PlacementRules rules) {
-        List<NodeStatus> inside = nodesIn(rule);
-        long holders = inside.stream().filter(node -> node.liveness() != Liveness.DEAD).count();
-        long outsideMax = Math.max(0, InheritedRules.replicasOf(rule) - Math.max(1, holders));
         Set<NodeId> admitted =
-                inside.stream().map(node -> node.node().id()).collect(Collectors.toSet());
-        if (countOutside(meta.nodes(), admitted) <= outsideMax) {
+                nodesIn(rule).stream().map(node -> node.node().id()).collect(Collectors.toSet());
+        if (countOutside(meta.nodes(), admitted) == 0) {
             return 0;
         }
         KeyRange range = location.region().range();
@@ -151,7 +184,7 @@ public record StoragePlacement(
                 location.leader() != null
                         && rules.haveZonesOf(new KeySpan(range.start(), range.end()), rule);
         long outside = countOutside(location.region().replicas(), admitted);
-        return Math.max(0, outside - outsideMax) + (isSplitOff ? 0 : 1);
+        return outside + (isSplitOff ? 0 : 1);
     }
 
     private static long countOutside(List<NodeId> nodes, Set<NodeId> admitted) {
@@ -170,7 +203,7 @@ public record StoragePlacement(
         if (waitedNanos > Slack.stretch(env, lacksNodes ? NODE_TIMEOUT_NANOS : TIMEOUT_NANOS)) {
             throw new QuorateException(
                             ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "could not place new storage in the replica_zones \"%s\""
+                            "could not place storage in the replica_zones \"%s\""
                                     .formatted(String.join(",", rule.replicaZones())))
                     .withDetail(
                             lacksNodes
@@ -194,9 +227,9 @@ public record StoragePlacement(
     }
 
     /// Lists the claims that are no longer needed. An exact claim is needed while its transaction
-    /// may run, and while its storage has rows of no table.
+    /// may run, and while its storage has rows of no table or belongs to a temporary one.
     ///
-    /// @param unnamed the prefixes of the rows that belong to no table
+    /// @param unnamed the prefixes of such rows and of temporary tables
     public List<StorageClaim> expired(
             Catalog catalog, NavigableSet<ByteSlice> unnamed, Timestamp safePoint, Timestamp now) {
         List<StorageClaim> expired = new ArrayList<>();

@@ -73,13 +73,12 @@ public final class CatalogPlacement {
         hasZoneBorders =
                 used.stream().anyMatch(rule -> !rule.locality().equals(cluster.locality()));
         boolean confines = hasZoneBorders && used.stream().anyMatch(PlacementRule::isConfined);
-        PlacementRules plain =
+        rules =
                 rulesOf(
                         used.size() == 1 ? List.of() : storagesOf(databases, claims, confines),
                         claims,
                         used.stream().mapToInt(PlacementRule::replicas).max().orElseThrow(),
                         confines);
-        rules = InheritedRules.hasZoneLevels(catalog) ? plain.withLevels() : plain;
     }
 
     private void addSharded(TableDescriptor table) {
@@ -101,7 +100,9 @@ public final class CatalogPlacement {
         List<Storage> storages = new ArrayList<>();
         for (DatabasePlacement database : databases) {
             Schema schema = database.schema();
-            if (confines || database.rule().replicas() != cluster.replicas()) {
+            // A restore claims the large objects of the databases that every cluster begins with.
+            boolean isClaimed = StorageClaim.ruleOf(schema.databaseOid(), schema.catalog()) != null;
+            if (!isClaimed && (confines || database.rule().replicas() != cluster.replicas())) {
                 ByteSlice objects = Keys.ofLargeObjects(schema.database().oid());
                 storages.add(new Storage(KeyRange.prefix(objects), database.rule()));
             }

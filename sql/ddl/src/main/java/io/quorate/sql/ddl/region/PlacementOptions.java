@@ -2,10 +2,8 @@ package io.quorate.sql.ddl.region;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.ZonePaths;
-import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
@@ -74,11 +72,7 @@ public final class PlacementOptions {
 
     /// Checks one of the [settings of a rule][TablePlacement#RULE], and returns its normal form. The empty text stands for no zones.
     public static String acceptSetting(
-            String name,
-            String value,
-            Catalog catalog,
-            ClusterMeta meta,
-            Consumer<String> warnings) {
+            String name, String value, ClusterMeta meta, Consumer<String> warnings) {
         if (name.equals(TablePlacement.REPLICAS)) {
             return Integer.toString(TableReplicas.checked(value, meta));
         }
@@ -86,16 +80,14 @@ public final class PlacementOptions {
             return value;
         }
         if (name.equals(TablePlacement.LEADER_ZONE)) {
-            checkZone(value, catalog, meta, warnings);
+            checkZone(value, meta, warnings);
             return value;
         }
-        String zones = normalZones(value);
-        checkRoom(new PlacementRule(0, InheritedRules.zonesIn(zones), null), meta, warnings);
-        return zones;
+        return normalZones(value);
     }
 
     /// Refuses the parameters for a temporary table, and warns of new ones that have no effect yet. Those are no errors,
-    /// because a dump adds primary keys last, and may be restored to a cluster with other zones.
+    /// because they are only preferences, and a dump adds primary keys last.
     ///
     /// @param table as changed, and known to the session
     public static void check(
@@ -108,14 +100,10 @@ public final class PlacementOptions {
         }
         String zone = now.leaderZone();
         if (zone != null && !zone.equals(before.leaderZone())) {
-            checkZone(
-                    zone,
-                    session.changes().catalog(),
-                    meta,
-                    message -> session.warn("01000", message));
+            checkZone(zone, meta, message -> session.warn("01000", message));
         }
-        if (zone != null || now.replicaZones() != null || table.replicas() > 0) {
-            checkRule(table, meta, session);
+        if (zone != null) {
+            checkLeaderZone(table, session);
         }
         String label = now.colocationGroup();
         if (label != null && !label.equals(before.colocationGroup())) {
@@ -129,37 +117,15 @@ public final class PlacementOptions {
         }
     }
 
-    private static void checkRule(TableDescriptor table, ClusterMeta meta, DdlSession session) {
+    private static void checkLeaderZone(TableDescriptor table, DdlSession session) {
         Schema schema = session.changes().known();
         PlacementRule rule =
                 InheritedRules.ofTable(table, schema, InheritedRules.ofDatabase(schema));
-        checkRoom(rule, meta, message -> session.warn("01000", message));
-        if (table.placement().leaderZone() != null
-                && !InheritedRules.consistent(rule).equals(rule)) {
+        if (!InheritedRules.consistent(rule).equals(rule)) {
             session.warn(
                     "01000",
                     "zone \"%s\" cannot lead table \"%s\" while it is outside its replica_zones"
                             .formatted(rule.leaderZone(), table.name()));
-        }
-    }
-
-    /// Warns if the zones of a rule have fewer nodes than it has replicas.
-    private static void checkRoom(PlacementRule rule, ClusterMeta meta, Consumer<String> warnings) {
-        if (!rule.isConfined()) {
-            return;
-        }
-        ClusterNodes membership = meta.membership();
-        int nodes =
-                membership == null ? 0 : TableReplicas.admittedBy(rule, membership.map()).size();
-        int replicas = InheritedRules.replicasOf(rule);
-        if (nodes < replicas) {
-            warnings.accept(
-                    "%d replicas need %d nodes in \"%s\", which has %d; the other replicas are kept elsewhere"
-                            .formatted(
-                                    replicas,
-                                    replicas,
-                                    String.join(",", rule.replicaZones()),
-                                    nodes));
         }
     }
 
@@ -186,25 +152,14 @@ public final class PlacementOptions {
     }
 
     /// Throws 22023 for a name that is too long, and warns of a zone that no node has.
-    private static void checkZone(
-            String zone, Catalog catalog, ClusterMeta meta, Consumer<String> warnings) {
+    private static void checkZone(String zone, ClusterMeta meta, Consumer<String> warnings) {
         requireShort(TablePlacement.LEADER_ZONE, zone);
         ClusterNodes membership = meta.membership();
-        List<String> inside =
-                membership == null
-                        ? List.of()
-                        : membership.status().stream()
-                                .map(NodeStatus::node)
-                                .filter(node ->
-                                        node.isMember() && ZonePaths.contains(zone, node.zone()))
-                                .map(node -> node.zone())
-                                .toList();
-        if (inside.isEmpty()) {
+        if (membership == null
+                || membership.map().nodes().values().stream()
+                        .noneMatch(
+                                node -> node.isMember() && ZonePaths.contains(zone, node.zone()))) {
             warnings.accept("no node is in zone \"" + zone + "\"; it has no effect until one is");
-        } else if (!inside.contains(zone) && !InheritedRules.hasZoneLevels(catalog)) {
-            warnings.accept(
-                    "no node is in zone \"%s\"; it includes \"%s\" only under zone_levels = on"
-                            .formatted(zone, inside.getFirst()));
         }
     }
 

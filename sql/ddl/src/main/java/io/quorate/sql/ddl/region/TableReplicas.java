@@ -54,12 +54,12 @@ public final class TableReplicas {
                         .filter(id -> !id.equals(node))
                         .toList();
         for (PlacementRule rule : rules.distinct()) {
-            List<NodeId> admitted = admittedBy(rule, map);
+            List<NodeId> admitted = rule.admittedIn(map);
             long remaining = admitted.stream().filter(staying::contains).count();
-            // A rule that cannot be met as it is does not stand in the way.
+            // Under a rule that cannot be met, any node may hold a replica that has nowhere to go.
             if (rule.isConfined()
-                    && admitted.contains(node)
-                    && admitted.size() >= InheritedRules.replicasOf(rule)
+                    && (admitted.contains(node)
+                            || admitted.size() < InheritedRules.replicasOf(rule))
                     && remaining < InheritedRules.replicasOf(rule)) {
                 throw new QuorateException(
                                 ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -71,18 +71,10 @@ public final class TableReplicas {
                                                 InheritedRules.replicasOf(rule),
                                                 remaining))
                         .withHint(
-                                "Add or start a node in these zones first, or change replica_zones.");
+                                "Add or start a node in these zones first, or change replica_zones. The rows of a dropped table keep their rule until they leave the history window.");
             }
         }
         membership.decommission(node, Math.max(DEFAULT, rules.replicasMax()));
-    }
-
-    /// Lists the active nodes that a rule lets hold replicas.
-    static List<NodeId> admittedBy(PlacementRule rule, ClusterMap map) {
-        return map.nodes().values().stream()
-                .filter(node -> node.state() == NodeRecord.State.ACTIVE && rule.admits(node.zone()))
-                .map(NodeRecord::id)
-                .toList();
     }
 
     /// A temporary table is in no other node's schema, so placement would not see its parameter.

@@ -14,8 +14,10 @@ import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.backfill.StoredOids;
+import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.sequence.CounterStore;
@@ -81,7 +83,7 @@ public final class DatabaseRestore {
         DatabaseDescriptor database =
                 withLiveOwners(
                         keepsIds ? old.withName(name) : copyOf(old, databaseOid, name, numbers));
-        changes.put(database);
+        changes.put(source.isOwnPast() ? database : keptInZones(database));
         SchemaObjects placed = copies;
         changes.changeIn(database.oid(), _ -> placed);
         rows.finish();
@@ -106,6 +108,18 @@ public final class DatabaseRestore {
                     oid -> past.role(oid) == null ? null : roles.find(oid),
                     session);
         }
+    }
+
+    /// Gives a database the `replica_zones` that it inherited from the backup's cluster, unless this
+    /// cluster keeps it in those zones anyway.
+    private DatabaseDescriptor keptInZones(DatabaseDescriptor database) {
+        String zones =
+                InheritedRules.zonesToKeep(
+                        InheritedRules.ofDatabase(past),
+                        InheritedRules.ofCluster(changes.catalog()));
+        return zones == null
+                ? database
+                : InheritedRules.withPart(database, TablePlacement.REPLICA_ZONES, zones);
     }
 
     private SchemaObjects withLiveRoles(SchemaObjects old) {

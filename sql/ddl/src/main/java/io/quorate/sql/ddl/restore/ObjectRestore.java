@@ -207,6 +207,9 @@ public final class ObjectRestore {
             Cancellation.step();
             TableDescriptor table =
                     links.detached(RestoreSource.restorable(member.table(), session));
+            if (!source.isOwnPast()) {
+                table = links.keptInZones(table, live);
+            }
             if (isCopyOfSchema || hasOriginal.test(member)) {
                 table = links.isolated(table);
             }

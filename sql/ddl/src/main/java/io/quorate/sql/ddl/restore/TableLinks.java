@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.schema.DdlSession;
 import java.util.ArrayList;
@@ -81,6 +82,18 @@ record TableLinks(Schema past, Set<Long> restored, DdlSession session) {
                                 : table.placement())
                 .triggers(table.triggers().stream().filter(this::isOfMember).toList())
                 .build();
+    }
+
+    /// Gives a [detached][#detached] table the `replica_zones` that it inherited, unless the database
+    /// that it returns to keeps it in those zones anyway.
+    TableDescriptor keptInZones(TableDescriptor table, Schema target) {
+        if (table.inheritance().isPartition() || table.placement().replicaZones() != null) {
+            return table;
+        }
+        String zones =
+                InheritedRules.zonesToKeep(
+                        InheritedRules.ofDatabase(past), InheritedRules.ofDatabase(target));
+        return table.change().placement(table.placement().withReplicaZones(zones)).build();
     }
 
     private static boolean handsDown(

@@ -1,14 +1,18 @@
 package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.store.CatalogEdits;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.CatalogWriter;
+import io.quorate.sql.ddl.placement.InheritedRules;
+import io.quorate.sql.ddl.placement.RuleChange;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -144,8 +148,24 @@ public final class CatalogOverlay {
         Check.that(
                 newest.catalog().version() <= base.version(),
                 "a new version follows the newest one");
+        dropSamplesOfConfinedRows();
         transaction.dependOn(newest.at());
         edits.writeTo(transaction, base.version() + 1, newest.at(), clusterVersion);
         return new NewVersion(working.withVersion(base.version() + 1), edits);
+    }
+
+    /// Removes the sampled values from the statistics of each changed table whose `replica_zones`
+    /// exclude a zone of the catalog.
+    private void dropSamplesOfConfinedRows() {
+        PlacementRule ofCatalog = InheritedRules.ofCluster(working);
+        for (RuleChange change : RuleChange.between(base, working)) {
+            if (change.owner() instanceof TableDescriptor table
+                    && !change.after().includes(ofCatalog)) {
+                TableStatistics statistics = table.statistics();
+                if (statistics != null && !statistics.equals(statistics.withoutValues())) {
+                    put(table.withStatistics(statistics.withoutValues()));
+                }
+            }
+        }
     }
 }

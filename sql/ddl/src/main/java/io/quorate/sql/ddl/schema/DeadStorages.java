@@ -70,18 +70,22 @@ public final class DeadStorages implements Graveyard {
             catalog.tables().forEach(table -> named.addAll(prefixesOf(table)));
             permanent.addAll(named);
             named.forEach(unknown::remove);
+            TemporaryRows.Prefixes sessions =
+                    permanent.containsAll(unknown) && StorageClaim.allIn(catalog).isEmpty()
+                            ? new TemporaryRows.Prefixes(List.of(), true)
+                            : temporary.everywhere();
+            NavigableSet<ByteSlice> claimed = new TreeSet<>(unknown);
+            claimed.addAll(sessions.all());
             List<StorageClaim> expired =
-                    schemas.placement().expired(catalog, unknown, safePoint, now);
+                    schemas.placement().expired(catalog, claimed, safePoint, now);
             if (!expired.isEmpty()) {
                 schemas.inBackground(publisher -> publisher.release(expired));
             }
-            List<ByteSlice> sessions =
-                    permanent.containsAll(unknown) ? List.of() : temporary.everywhere();
-            if (sessions != null) {
-                sessions.forEach(unknown::remove);
+            if (sessions.isComplete()) {
+                sessions.all().forEach(unknown::remove);
             }
             suspects.keySet().retainAll(unknown);
-            if (sessions == null) {
+            if (!sessions.isComplete()) {
                 unknown.retainAll(permanent);
             }
             List<KeyRange> dead = new ArrayList<>();

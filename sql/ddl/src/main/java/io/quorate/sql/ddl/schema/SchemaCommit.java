@@ -82,7 +82,7 @@ public final class SchemaCommit {
                 pin.written().keySet().forEach(storageChanges::noteWritten);
             }
             storageChanges.markChangedRows(overlay, publisher.locks());
-            changes.loads().releaseClaims();
+            changes.loads().beforeCommit();
             publisher.awaitEveryoneAt(overlay.base().version());
             storageChanges.beforeCommit(
                     overlay.base(), overlay.working(), transaction, newest.at(), reader);

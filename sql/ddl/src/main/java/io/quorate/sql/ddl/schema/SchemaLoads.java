@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
@@ -8,6 +9,8 @@ import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.placement.NewStorage;
+import io.quorate.sql.ddl.placement.RuleChange;
+import io.quorate.sql.ddl.placement.RuleCheck;
 import io.quorate.sql.ddl.placement.StorageClaim;
 import io.quorate.sql.ddl.placement.StoragePlacement;
 import io.quorate.sql.exec.load.KeySink;
@@ -23,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// The bulk loads of a [SchemaTransaction]. Their pages commit by themselves, under key prefixes that become known only with the change.
 public final class SchemaLoads {
@@ -38,6 +43,9 @@ public final class SchemaLoads {
 
     /// The rules by which this transaction has placed new storages.
     private final Map<Long, PlacementRule> placed = new HashMap<>();
+
+    /// The existing storages to which the commit gives other zones.
+    private final SortedMap<Long, PlacementRule> evicted = new TreeMap<>();
 
     private Catalog beforeStatement;
     private boolean hasClaimed;
@@ -104,6 +112,16 @@ public final class SchemaLoads {
     /// [Places][StoragePlacement] the new storage of a table that is about to be written, and that
     /// the transaction's catalog need not have yet.
     public void place(TableDescriptor table) {
+        if (changes.temporary().has(table)) {
+            // A claim lasts as long as the transactions that started before it.
+            var _ = changes.transaction().start();
+            publisher.placeTemporary(table, changes.temporary().database());
+            return;
+        }
+        // The partitions that an upgrade fills are not in their table's tree yet.
+        if (beforeStatement.table(table.oid()) == null && !table.inheritance().isPartition()) {
+            manager.placement().check().require(List.of(RuleChange.ofNew(table, changes.known())));
+        }
         place(new NewStorage(overlay.base()).add(table, changes.known()));
     }
 
@@ -111,9 +129,11 @@ public final class SchemaLoads {
         beforeStatement = overlay.working();
     }
 
-    /// Places the new storage that the running statement has put into the catalog. Each DDL
-    /// statement ends with this, so only one that goes on to write there has to call it.
+    /// [Checks][RuleCheck] the rules that the running statement has set, and places the new storage
+    /// that it has put into the catalog. Each DDL statement ends with this, so only one that goes on
+    /// to write there has to call it.
     public void placeChanges() {
+        manager.placement().check().require(RuleChange.between(beforeStatement, overlay.working()));
         place(new NewStorage(overlay.base()).addChanges(beforeStatement, overlay.working()));
     }
 
@@ -148,8 +168,38 @@ public final class SchemaLoads {
         }
     }
 
-    /// Removes the claims of the storages that the commit gives to tables and databases.
-    void releaseClaims() {
+    /// Checks the transaction's rules again on the newest catalog, and settles the claims: storage
+    /// that gets a table loses its claim, and storage that loses its table gets one.
+    void beforeCommit() {
+        List<RuleChange> rules = RuleChange.between(overlay.base(), overlay.working());
+        manager.placement().check().require(rules);
+        for (RuleChange change : rules) {
+            if (change.evictsReplicas()) {
+                change.storages().forEach(storage -> evicted.put(storage, change.after()));
+            }
+        }
+        releaseClaims();
+        manager.placement()
+                .claimDropped(overlay.base(), overlay.working(), manager::newTimestamp)
+                .forEach(claim -> overlay.putSetting(claim.key(), claim.value()));
+    }
+
+    /// Waits until the replicas of existing storage have moved into the zones that the committed
+    /// transaction has set. Its commit cannot fail any more, so a wait that ends early only warns.
+    public void awaitMoves(Consumer<String> warnings) {
+        if (evicted.isEmpty()) {
+            return;
+        }
+        try {
+            manager.placement().await(evicted, manager::catalog);
+        } catch (QuorateException ended) {
+            warnings.accept(
+                    "the new replica_zones are committed, but some replicas have yet to move (%s); quorate_internal.placement shows them"
+                            .formatted(ended.message()));
+        }
+    }
+
+    private void releaseClaims() {
         List<StorageClaim> claims = StorageClaim.allIn(overlay.base());
         if (claims.isEmpty()) {
             return;

@@ -7,6 +7,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.placement.InheritedRules;
+import io.quorate.sql.ddl.placement.RuleChange;
 import io.quorate.sql.ddl.placement.StorageClaim;
 import io.quorate.sql.ddl.placement.StoragePlacement;
 import io.quorate.sql.ddl.schema.CatalogOverlay.NewVersion;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -43,6 +46,9 @@ public final class SchemaPublisher {
     private final SchemaManager manager;
     private final SessionLocks locks;
     private final LongSupplier lockTimeoutMillis;
+
+    /// The storages of temporary tables that may have a claim, but have not reached its zones.
+    private final Set<Long> unplaced = new TreeSet<>();
 
     /// @param lockTimeoutMillis gives 0 for no limit
     public SchemaPublisher(
@@ -81,6 +87,35 @@ public final class SchemaPublisher {
                     StoragePlacement.claim(confined, change.base(), now)
                             .forEach(claim -> change.putSetting(claim.key(), claim.value())));
             placement.await(confined, manager::catalog);
+        }
+    }
+
+    /// [Places][#place] a temporary table that is about to be written, by its database's present rule.
+    /// Throws 55000 if that rule cannot be met.
+    public void placeTemporary(TableDescriptor table, long database) {
+        Catalog catalog = manager.catalog();
+        if (table.isPartitioned() || catalog.database(database) == null) {
+            return;
+        }
+        RuleChange change = RuleChange.ofNew(table, catalog.schema(database));
+        PlacementRule rule = InheritedRules.consistent(change.inherited());
+        if (!rule.isConfined()) {
+            return;
+        }
+        SortedMap<Long, PlacementRule> storages = new TreeMap<>();
+        for (long storage : change.storages()) {
+            if (unplaced.contains(storage) || !rule.equals(StorageClaim.ruleOf(storage, catalog))) {
+                storages.put(storage, rule);
+            }
+        }
+        StoragePlacement placement = manager.placement();
+        if (!storages.isEmpty()
+                && !placement.rulesOf().apply(catalog).distinct().stream()
+                        .allMatch(rule::includes)) {
+            placement.check().require(List.of(change));
+            unplaced.addAll(storages.keySet());
+            place(storages);
+            unplaced.removeAll(storages.keySet());
         }
     }
 

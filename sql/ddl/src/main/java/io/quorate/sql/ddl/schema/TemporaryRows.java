@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Under which prefixes the temporary tables of sessions have their rows, here and on other nodes: the
 /// schema knows nothing of them.
@@ -35,14 +34,17 @@ public final class TemporaryRows {
         env.network().serve(SERVICE, (_, _) -> own.get());
     }
 
-    /// The prefixes of all nodes; null if one does not answer.
-    @Nullable List<ByteSlice> everywhere() {
+    /// @param isComplete whether all nodes have answered
+    record Prefixes(List<ByteSlice> all, boolean isComplete) {}
+
+    /// Collects the prefixes of the nodes that answer.
+    Prefixes everywhere() {
         List<ByteSlice> all = new ArrayList<>(own.get());
         List<NodeId> others =
                 nodes.get().stream().filter(node -> !node.equals(env.node())).toList();
         Map<NodeId, List<ByteSlice>> replies =
                 new Broadcast<>(env, SERVICE, CALL_NANOS).ask(others, true);
         replies.values().forEach(all::addAll);
-        return replies.keySet().containsAll(others) ? all : null;
+        return new Prefixes(all, replies.keySet().containsAll(others));
     }
 }

@@ -43,10 +43,6 @@ public final class ClusterSettings {
                                     define(COPY_RATE, COPY_MEGABYTES_DEFAULT + "MB", RATE),
                                     define(TablePlacement.REPLICAS, "3", REPLICAS),
                                     define(
-                                            TablePlacement.ZONE_LEVELS,
-                                            "auto",
-                                            ValueRule.oneOf("auto", "on", "off")),
-                                    define(
                                             TablePlacement.REPLICA_ZONES,
                                             "",
                                             ValueRule.Input::value),

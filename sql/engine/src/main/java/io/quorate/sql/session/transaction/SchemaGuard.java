@@ -295,6 +295,11 @@ public final class SchemaGuard {
         if (own != null && !reached.isEmpty()) {
             own.loads().placeAfterRollback();
         }
+        for (TableDescriptor table : reached) {
+            if (temporary.has(table)) {
+                publisher.placeTemporary(table, temporary.database());
+            }
+        }
         if (!schemas.catalog().hasBlockedTables()) {
             return true;
         }

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.api.Client;
+import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
@@ -126,6 +127,11 @@ public final class TransactionCompletion {
             }
         } finally {
             locks.endTransaction();
+        }
+        if (own != null) {
+            own.loads()
+                    .awaitMoves(message ->
+                            settings.send(new Notice("WARNING", "01000", message, null, null)));
         }
         return true;
     }

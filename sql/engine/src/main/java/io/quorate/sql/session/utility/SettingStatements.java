@@ -103,11 +103,7 @@ final class SettingStatements {
 
     private String acceptPlacement(String name, String value) {
         return PlacementOptions.acceptSetting(
-                name,
-                value,
-                visibleSchema.newestSchema().catalog(),
-                meta,
-                message -> session.warn("01000", message));
+                name, value, meta, message -> session.warn("01000", message));
     }
 
     /// The same for the SET clauses of a routine, which may also choose a role.

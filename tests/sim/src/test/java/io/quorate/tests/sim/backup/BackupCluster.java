@@ -93,6 +93,9 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     /// What the commands have printed.
     final List<String> output = new ArrayList<>();
 
+    /// Whether restores run as with `--lift-placement-rules`.
+    boolean liftsRules;
+
     final HeapBudget heap = HeapBudget.ofThisProcess();
 
     private record Life(Cluster.Node node, Env machine, QuorateSql engine, NodeTasks tasks) {}
@@ -212,7 +215,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
 
     boolean restore(Path directory, @Nullable Timestamp at) {
         try {
-            new RestoreJob(context(), location(directory)).run(at);
+            new RestoreJob(context(), location(directory), liftsRules).run(at);
             return true;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
@@ -229,7 +232,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
             PartialRestore.Selection selection,
             PartialRestore.@Nullable Parts parts) {
         try {
-            new RestoreJob(context(), location(directory))
+            new RestoreJob(context(), location(directory), liftsRules)
                     .runPart(at, selection, parts, random.nextLong());
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

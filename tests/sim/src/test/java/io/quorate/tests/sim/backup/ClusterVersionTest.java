@@ -36,32 +36,6 @@ final class ClusterVersionTest {
     }
 
     @Test
-    void aBackupCarriesThePlacementRules(@TempDir Path directory) {
-        try (BackupCluster source = new BackupCluster(0, 0)) {
-            source.client(() -> {
-                source.sql("CREATE TABLE t (k int) WITH (replica_zones = 'eu/a, eu/b')");
-                source.sql("ALTER DATABASE quorate SET replica_zones = eu");
-                source.sql("ALTER SYSTEM SET replica_zones = 'eu, us'");
-                source.backup(directory, false, Duration.ZERO);
-                return true;
-            });
-        }
-        try (BackupCluster target = new BackupCluster(1, 1)) {
-            target.client(() -> {
-                target.restore(directory, null);
-                assertThat(
-                                target.sql(
-                                        "SELECT unnest(reloptions) FROM pg_class WHERE relname = 't'"))
-                        .containsExactly("replica_zones=eu/a,eu/b");
-                assertThat(target.sql("SHOW replica_zones")).containsExactly("eu");
-                assertThat(target.sql(0, "postgres", "SHOW replica_zones"))
-                        .containsExactly("eu,us");
-                return true;
-            });
-        }
-    }
-
-    @Test
     void theDefaultsOfTheClusterAreRestored(@TempDir Path directory) {
         try (BackupCluster source = new BackupCluster(0, 0)) {
             source.client(() -> {

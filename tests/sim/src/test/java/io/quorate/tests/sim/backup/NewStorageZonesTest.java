@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.QuorateSql;
-import io.quorate.sql.internal.PartialRestore;
+import io.quorate.sql.internal.PartialRestore.Selection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,10 +110,7 @@ final class NewStorageZonesTest {
             cluster.client(() -> cluster.backup(directory, false, Duration.ZERO));
             zones.moveAway();
             cluster.client(() -> {
-                cluster.restorePart(
-                        directory,
-                        null,
-                        new PartialRestore.Selection("shop", null, "restored", null));
+                cluster.restorePart(directory, null, new Selection("shop", null, "restored", null));
                 return true;
             });
 
@@ -131,10 +129,145 @@ final class NewStorageZonesTest {
     }
 
     @Test
+    void aRestoreLiftsOnlyUnmetRulesAndOnlyIfItIsToldTo() {
+        String rules =
+                "SELECT database, table_name, replicas, replica_zones FROM quorate_internal.placement ORDER BY 1, 2";
+        List<String> original;
+        try (ZoneWatch zones = new ZoneWatch(13)) {
+            zones.run("CREATE DATABASE shop; ALTER DATABASE shop SET replica_zones = eu");
+            zones.run("shop", "CREATE TABLE inherits AS" + ROWS);
+            zones.run("CREATE TABLE own" + EU + "AS" + ROWS);
+            zones.run(
+                    "CREATE TABLE wide WITH (replicas = 5, replica_zones = 'eu,us,zone0') AS SELECT 1");
+            zones.run("ALTER DATABASE template1 SET replica_zones = eu");
+            zones.run("template1", "SELECT lo_from_bytea(0, name::bytea) FROM (" + ROWS + ") r");
+            zones.run("ALTER SYSTEM SET replica_zones = 'ap, eu, us'");
+            original = zones.run(rules);
+            BackupCluster cluster = zones.cluster();
+            cluster.client(() -> cluster.backup(directory, false, Duration.ZERO));
+
+            // A table does not lose the zones of its database by returning to another.
+            cluster.client(() -> {
+                cluster.restorePart(
+                        directory, null, new Selection("shop", "inherits", null, "postgres"));
+                return true;
+            });
+            assertThat(zones.run(rules)).contains("postgres inherits 3 eu");
+            zones.assertRowsAreInside();
+        }
+        try (ZoneWatch zones = new ZoneWatch(14)) {
+            zones.cluster().liftsRules = true;
+            zones.cluster().client(() -> zones.cluster().restore(directory, null));
+            assertThat(zones.run(rules)).isEqualTo(original);
+            zones.assertRowsAreInside();
+        }
+        // These three nodes are in zone0.
+        try (BackupCluster other = new BackupCluster(1, 1)) {
+            Selection shop = new Selection("shop", null, "copy", null);
+            other.client(() -> {
+                assertUnmet(() -> other.restore(directory, null));
+                assertUnmet(() -> other.restorePart(directory, null, shop));
+                assertUnmet(() ->
+                        other.restorePart(
+                                directory, null, new Selection("quorate", "own", null, null)));
+                assertThat(other.sql(rules)).hasSize(1);
+
+                other.liftsRules = true;
+                other.restore(directory, null);
+                other.restorePart(directory, null, shop);
+                assertThat(other.sql(rules))
+                        .containsExactly(
+                                "copy inherits 3 null",
+                                "quorate own 3 null",
+                                "quorate wide 3 eu,us,zone0",
+                                "shop inherits 3 null",
+                                "null null 3 null");
+                assertThat(other.sql(0, "copy", "SELECT count(*) FROM inherits"))
+                        .containsExactly("40");
+                return true;
+            });
+            assertThat(other.output)
+                    .contains(
+                            "if it is restored, table \"own\" loses replica_zones = 'eu'",
+                            "if it is restored, table \"wide\" gets 3 replicas instead of 5");
+        }
+    }
+
+    private static void assertUnmet(ThrowingCallable restore) {
+        assertThatThrownBy(restore)
+                .isInstanceOfSatisfying(
+                        QuorateException.class,
+                        error ->
+                                assertThat(error.code())
+                                        .isEqualTo(ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE))
+                .hasMessageContaining("cannot be met");
+    }
+
+    @Test
+    void droppedRowsStayInsideAfterTheLastRuleIsGone() {
+        try (ZoneWatch zones = new ZoneWatch(10)) {
+            zones.run(KEEP_HISTORY);
+            zones.run("CREATE TABLE dropped" + EU + "AS" + ROWS);
+
+            zones.run("DROP TABLE dropped");
+
+            zones.pass(Duration.ofSeconds(75));
+            zones.run("FLASHBACK TABLE dropped TO BEFORE DROP");
+            assertThat(zones.claims()).noneMatch(claim -> claim.contains("EXACT"));
+            zones.assertRowsAreInside();
+        }
+    }
+
+    @Test
+    void temporaryTablesHaveTheRuleOfTheirDatabase() {
+        try (ZoneWatch zones = new ZoneWatch(11)) {
+            zones.run("CREATE DATABASE shop; ALTER DATABASE shop SET replica_zones = eu");
+            String create = "CREATE TEMP TABLE a (id int, name text)";
+            String insert = "; INSERT INTO a" + ROWS;
+            for (String script :
+                    List.of(
+                            "CREATE TEMP TABLE a AS"
+                                    + ROWS
+                                    + "; ALTER TABLE a ALTER id TYPE bigint",
+                            create + " ON COMMIT DELETE ROWS" + insert + insert,
+                            // The empty table outlasts the safe point.
+                            create + "; SELECT pg_sleep(15)" + insert,
+                            create + insert + "; CREATE INDEX ON a (name); TRUNCATE a" + insert)) {
+                zones.moveAway();
+                zones.run("shop", script);
+            }
+            zones.run("shop", "CREATE TABLE kept AS" + ROWS);
+            zones.assertRowsAreInside();
+
+            zones.pass(Duration.ofSeconds(65));
+            assertThat(zones.claims()).isEmpty();
+        }
+    }
+
+    @Test
+    void statisticsHoldNoValuesOfConfinedRows() {
+        try (ZoneWatch zones = new ZoneWatch(12)) {
+            String sampled =
+                    "SELECT DISTINCT tablename FROM pg_stats WHERE histogram_bounds IS NOT NULL";
+            zones.run("CREATE TABLE a" + EU + "AS" + ROWS + "; ANALYZE a");
+            zones.run("BEGIN; CREATE TABLE b" + EU + "AS" + ROWS + "; ANALYZE b; COMMIT");
+            zones.run("CREATE TABLE free AS SELECT generate_series(1, 40); ANALYZE free");
+            assertThat(zones.run(sampled)).containsExactly("free");
+
+            zones.run("ALTER TABLE free SET (replica_zones = eu)");
+
+            assertThat(zones.run(sampled)).isEmpty();
+            assertThat(zones.run("SELECT reltuples::int FROM pg_class WHERE relname = 'a'"))
+                    .containsExactly("40");
+            zones.assertRowsAreInside();
+        }
+    }
+
+    @Test
     void aRuleThatWasRolledBackToASavepointPlacesNoRows() {
         try (ZoneWatch zones = new ZoneWatch(8)) {
             String undone =
-                    "; SAVEPOINT s; ALTER TABLE %s SET (replica_zones = us); ROLLBACK TO s; ";
+                    "; SAVEPOINT s; ALTER TABLE %s SET (replica_zones = 'us,ap'); ROLLBACK TO s; ";
             zones.run(
                     "BEGIN; CREATE TABLE a (id int PRIMARY KEY, name text)"
                             + EU
@@ -185,10 +318,6 @@ final class NewStorageZonesTest {
             zones.restart(5);
             assertThat(zones.run("SELECT count(*) FROM a")).containsExactly("40");
             zones.assertRowsAreInside();
-
-            // Rules that the cluster's members can never meet do not stop a statement.
-            zones.run("CREATE TABLE nowhere WITH (replica_zones = mars) AS SELECT 1");
-            zones.run("CREATE TABLE few WITH (replica_zones = 'eu/a') AS SELECT 1");
         }
     }
 
@@ -207,7 +336,7 @@ final class NewStorageZonesTest {
             }
             zones.run("BEGIN; CREATE TABLE undone" + EU + "AS" + ROWS + "; ROLLBACK");
             zones.run("DROP TABLE next9; ALTER SYSTEM RESET ALL");
-            assertThat(zones.claims()).hasSize(2);
+            assertThat(zones.claims()).hasSize(3);
             assertThat(zones.run("SELECT count(*) FROM pg_file_settings")).containsExactly("0");
 
             zones.pass(Duration.ofSeconds(65));

@@ -12,9 +12,7 @@ import io.quorate.region.SplitConfig;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SqlConversation;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import org.junit.jupiter.api.Test;
 
@@ -178,64 +176,40 @@ class GroupStatementsTest extends SqlOnNodes {
                 "ALTER SYSTEM SET replicas = 4",
                 "ALTER SYSTEM SET leader_zone = 'us/a'",
                 "ALTER DATABASE quorate SET replica_zones = us, zone0",
-                "CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id) WITH (replica_zones = ' eu , eu ')",
+                "CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id) WITH (replica_zones = ' eu , zone0, eu ')",
                 "CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1)",
                 "CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2) WITH (replica_zones = '*', replicas = 3)",
                 "CREATE TABLE p3 (id int PRIMARY KEY)",
                 "ALTER TABLE p ATTACH PARTITION p3 FOR VALUES IN (3)",
                 "ALTER TABLE p3 SET (leader_zone = 'eu/b')",
                 "ALTER TABLE p DETACH PARTITION p1");
-        run(1, "BEGIN", "ALTER TABLE t SET (replica_zones = ap)", "ROLLBACK");
+        run(1, "BEGIN", "ALTER TABLE t SET (replica_zones = zone0)", "ROLLBACK");
         String inherited =
                 "SELECT table_name, replicas, replica_zones, leader_zone FROM quorate_internal.placement ORDER BY 1";
         assertThat(sql(2, inherited).lines())
                 .containsExactly(
-                        "p1 4 eu null",
+                        "p1 4 eu,zone0 null",
                         "p2 3 null us/a",
-                        "p3 4 eu eu/b",
+                        "p3 4 eu,zone0 eu/b",
                         "t 4 us,zone0 us/a",
                         "null 4 null us/a");
         assertThat(sql(2, "SHOW replica_zones")).isEqualTo("us,zone0");
         run(1, "ALTER DATABASE quorate SET replicas = 5", "ALTER TABLE p RESET (replica_zones)");
         assertThat(sql(2, inherited).lines())
-                .contains("p1 5 eu null", "p3 5 us,zone0 null", "null 5 null us/a");
+                .contains("p1 5 eu,zone0 null", "p3 5 us,zone0 null", "null 5 null us/a");
         assertThat(engines.policyOf(new NodeId(1)).replicasMax()).isEqualTo(5);
         run(1, "ALTER DATABASE quorate RESET ALL", "ALTER SYSTEM RESET replicas");
         assertThat(sql(2, inherited).lines()).contains("t 3 null us/a");
     }
 
     @Test
-    void zonesHaveLevelsOnceARuleOrTheSettingAsksForThem() {
-        assertThat(rules().cluster().hasLevels()).isFalse();
-        Map<String, Boolean> steps = new LinkedHashMap<>();
-        steps.put("ALTER TABLE t SET (leader_zone = 'eu/a')", false);
-        steps.put("ALTER TABLE t SET (replica_zones = eu)", true);
-        steps.put("ALTER SYSTEM SET zone_levels = off", false);
-        steps.put("ALTER SYSTEM RESET zone_levels", true);
-        steps.put("ALTER TABLE t RESET (replica_zones)", false);
-        steps.put("ALTER DATABASE quorate SET replica_zones = eu", true);
-        steps.put("ALTER DATABASE quorate RESET replica_zones", false);
-        steps.put("ALTER SYSTEM SET zone_levels = on", true);
-        steps.forEach((statement, hasLevels) -> {
-            run(1, statement);
-            assertThat(rules().distinct())
-                    .as(statement)
-                    .allMatch(rule -> rule.hasLevels() == hasLevels);
-        });
-    }
-
-    @Test
-    void aRuleThatCannotBeMetIsReportedAndBadOnesAreRefused() {
+    void aRuleDividesAGroupAndBadOnesAreRefused() {
         createShop();
-        assertThat(notices("ALTER TABLE lines SET (replica_zones = eu)"))
-                .containsExactly(
-                        "3 replicas need 3 nodes in \"eu\", which has 0; the other replicas are kept elsewhere");
+        assertThat(notices("ALTER TABLE lines SET (replica_zones = zone0)")).isEmpty();
         assertThat(members()).isEqualTo("tenants by_day orders tenants");
         String misplaced =
                 "SELECT table_name, problem FROM quorate_internal.placement WHERE misplaced > 0";
-        assertThat(sql(2, misplaced))
-                .matches("lines region \\d+ has a replica on node \\d, outside \"eu\"");
-        assertThat(sql(1, "ALTER TABLE lines TRANSFER LEADER TO 2")).startsWith("55000");
+        assertThat(sql(2, misplaced)).isEmpty();
         assertThat(sql(1, "CREATE ROLE ann", "SET ROLE ann", misplaced)).startsWith("42501");
 
         for (String bad :

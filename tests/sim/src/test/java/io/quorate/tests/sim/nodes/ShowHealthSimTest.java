@@ -58,16 +58,7 @@ final class ShowHealthSimTest extends SqlOnNodes {
         awaitRow("health null unavailable");
     }
 
-    @Test
-    void aRuleThatCannotBeMetDegradesTheCluster() {
-        run(1, "ALTER TABLE t SET (replica_zones = 'zone1')");
-        awaitRow("a placement rule is not met");
-        assertThat(health()).contains("health null degraded");
-        run(1, "ALTER TABLE t RESET (replica_zones)");
-        awaitRow("health null healthy");
-    }
-
-    /// Only a restore to a smaller cluster stores such a rule.
+    /// Only a recovery or an upgrade leaves such a rule.
     @Test
     void aClusterWithFewerNodesThanARuleHasReplicasStaysHealthy() {
         PlacementRules five =

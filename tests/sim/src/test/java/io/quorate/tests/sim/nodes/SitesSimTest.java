@@ -48,7 +48,7 @@ final class SitesSimTest {
     }
 
     @Test
-    void aRepairWaitsForADrainedNodeNoLongerThanForOneThatIsDown() {
+    void aRepairWaitsForADrainedNode() {
         Sites sites = new Sites(1);
         try {
             sites.start();
@@ -128,25 +128,22 @@ final class SitesSimTest {
             runConfined(Duration.ofSeconds(6));
             Cluster.Node spare = cluster.node(new NodeId(spares.getFirst()));
             world.run(spare.env(), () -> spare.raft().resign(1_000_000_000L));
-            runConfined(Duration.ofSeconds(7));
-
-            confined.remove("eu");
-            await("another site holds the third replica", () -> !holdersOf("eu").contains(node));
+            runConfined(Duration.ofSeconds(30));
+            assertThat(holdersOf("eu")).contains(node);
         }
 
         void loseNodeWithoutSpare() {
             int node = nodesIn("us").get(random.nextInt(3));
             kill(node);
-            runConfined(Duration.ofSeconds(5));
-            confined.remove("us");
-            awaitConfined(
-                    "another site holds the third replicas", () -> !holdersOf("us").contains(node));
+            runConfined(Duration.ofSeconds(30));
             assertThat(
                             sql(
                                     gateway,
                                     "SELECT table_name FROM quorate_internal.placement WHERE misplaced > 0"))
                     .isEqualTo("us");
-            assertThat(unmetRules()).isNotEmpty().allMatch(text -> text.endsWith("outside \"us\""));
+            assertThat(unmetRules())
+                    .isNotEmpty()
+                    .allMatch(text -> text.endsWith("in \"us\", which has 2"));
 
             lost.remove(node);
             cluster.restartAs(new NodeId(node), VersionRange.SUPPORTED);
