@@ -361,6 +361,17 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         arrivedBytes = 0;
     }
 
+    /// Runs work that sends, and closes the socket if it fails. A message may then be half sent, so
+    /// the client cannot be told why.
+    void dropOnError(Runnable sending) {
+        try {
+            sending.run();
+        } catch (RuntimeException | Error failure) {
+            drop();
+            throw failure;
+        }
+    }
+
     /// Closes the socket without another byte. Not from the event loop.
     void drop() {
         channel.close().awaitUninterruptibly();

@@ -2,6 +2,8 @@ package io.quorate.pgwire;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.PiecedBytes;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.codec.ReplyWriter;
@@ -19,11 +21,13 @@ final class CopyFlow {
 
     private final ConnectionIo io;
     private final ReplyWriter reply;
+    private final Runnable flush;
     private boolean lostSynchronization;
 
     CopyFlow(ConnectionIo io, ReplyWriter reply) {
         this.io = io;
         this.reply = reply;
+        flush = () -> io.send(reply.buffer());
     }
 
     /// Whether a COPY was interrupted by a message that does not belong in it. The connection must end.
@@ -94,8 +98,13 @@ final class CopyFlow {
     }
 
     /// Returns whether the buffer has room for more.
-    private boolean buffer(ByteWriter piece) {
-        reply.copyData(piece);
+    private boolean buffer(PiecedBytes row) {
+        if (row.isBuffered()) {
+            reply.copyData(row, flush);
+        } else {
+            // Its values are printed again now, and a cancel must not cut the message short.
+            io.dropOnError(() -> Cancellation.ignore(() -> reply.copyData(row, flush)));
+        }
         return reply.buffer().length() < FLUSH_BYTES;
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.pgwire;
 
-import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.PiecedBytes;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
@@ -66,28 +66,26 @@ final class ReplicationFlow {
 
     private void send(ChangeStream stream) {
         while (reply.buffer().length() < FLUSH_BYTES) {
-            ByteSlice data = next(stream);
+            PiecedBytes data = next(stream);
             if (data == null) {
                 break;
             }
-            reply.copyData(data);
+            io.dropOnError(() -> reply.copyData(data, () -> flush(stream)));
         }
-        try {
-            io.send(
-                    reply.buffer(),
-                    () -> {
-                        drain.duringStream();
-                        receive(stream, 0);
-                        stream.whileBlocked();
-                    });
-        } catch (QuorateException ended) {
-            // A client that does not read cannot be told why.
-            io.drop();
-            throw ended;
-        }
+        io.dropOnError(() -> flush(stream));
     }
 
-    private @Nullable ByteSlice next(ChangeStream stream) {
+    private void flush(ChangeStream stream) {
+        io.send(
+                reply.buffer(),
+                () -> {
+                    drain.duringStream();
+                    receive(stream, 0);
+                    stream.whileBlocked();
+                });
+    }
+
+    private @Nullable PiecedBytes next(ChangeStream stream) {
         synchronized (reply) {
             calls++;
             isInCall = true;

@@ -3,6 +3,7 @@ package io.quorate.common.memory;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A named limit on bytes. What it holds also counts in its parent. Thread-safe.
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// The last eighth is kept for small consumers, so that large ones cannot starve ordinary statements.
 public final class MemoryPool {
     private static final long SMALL_CONSUMER_BYTES = 1 << 20;
+    private static final Pattern EXCEEDED =
+            Pattern.compile(" exceeds the [a-z ]+ limit of \\d+ [KM]iB$");
 
     private final String name;
     private final long bytesMax;
@@ -125,6 +128,12 @@ public final class MemoryPool {
         return new QuorateException(
                 ErrorCode.PROGRAM_LIMIT_EXCEEDED,
                 what + " exceeds " + describe(limitName, bytesMax));
+    }
+
+    /// Returns whether an error is one of [#exceeded], perhaps from another server.
+    public static boolean isExceeded(QuorateException error) {
+        return error.sqlState().equals(ErrorCode.PROGRAM_LIMIT_EXCEEDED.sqlState())
+                && EXCEEDED.matcher(error.message()).find();
     }
 
     private static String describe(String limitName, long bytes) {

@@ -153,6 +153,16 @@ public final class StatementMemory {
         }
     }
 
+    /// Lowers the peak to these bytes and the pinned ones. For a request that goes on for long, at a
+    /// point where it holds no more.
+    public static void releaseBeyond(long bytes) {
+        if (CURRENT.isBound()) {
+            StatementMemory memory = CURRENT.get();
+            memory.peak.resize(Math.min(memory.peak.bytes(), memory.pinnedBytes + bytes));
+            memory.innerPeakBytes = Math.min(memory.innerPeakBytes, memory.peak.bytes());
+        }
+    }
+
     /// A value stays alive while others are computed, until [#unpin].
     public static void pin(long bytes) {
         if (CURRENT.isBound()) {

@@ -7,35 +7,42 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/// The input of a connection, with a limit on the size of each message. The driver allocates whatever length a message states, so
-/// one huge value would stop each node in turn. Such a message is discarded and replaced by CopyData with [#MARKER].
+/// The input of a connection, with a limit on the size of each message, since the driver allocates
+/// whatever length a message states.
 ///
-/// A read that times out can be repeated.
+/// Larger CopyData is cut into several, each with [#MARKER], then [Publisher#PIECE] or
+/// [Publisher#LAST_PIECE], and a piece of the data. A larger message of another kind ends the
+/// connection. A read that times out can be repeated.
 final class BoundedMessages extends BufferedInputStream {
-    /// XLogData without a position. Its zero bytes are in no row of a text COPY.
+    /// The header of XLogData without a position. Its zero bytes are in no row of a text COPY.
     static final ByteSlice MARKER =
-            ByteSlice.of('w')
-                    .concat(ByteSlice.wrap(new byte[3 * Long.BYTES]))
-                    .concat(ByteSlice.of(Publisher.OVERSIZED));
+            ByteSlice.of('w').concat(ByteSlice.wrap(new byte[3 * Long.BYTES]));
 
     private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-    private final long bytesMax;
+    private final int pieceBytes;
+    private final long otherBytesMax;
     private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
 
-    /// A checked header or a replacement, which precedes further input.
-    private final ByteBuffer checked = ByteBuffer.allocate(HEADER_BYTES + MARKER.length()).limit(0);
+    /// A checked header or that of a piece, which precedes further input.
+    private final ByteBuffer checked =
+            ByteBuffer.allocate(HEADER_BYTES + MARKER.length() + 1).limit(0);
 
     /// The distance to the next unchecked header.
     private long bodyBytesLeft;
 
-    private boolean isDiscarding;
+    /// The bytes of a large message that follow its current piece.
+    private long uncutBytes;
+
     private long reads;
 
     /// @param input at the start of a message
-    BoundedMessages(InputStream input, long bytesMax) {
+    /// @param pieceBytes the most CopyData that passes as one message
+    /// @param otherBytesMax the limit of other messages
+    BoundedMessages(InputStream input, int pieceBytes, long otherBytesMax) {
         super(input, 64 << 10);
-        this.bytesMax = bytesMax;
+        this.pieceBytes = pieceBytes;
+        this.otherBytesMax = otherBytesMax;
     }
 
     /// A number that grows whenever input arrives.
@@ -45,7 +52,7 @@ final class BoundedMessages extends BufferedInputStream {
 
     @Override
     public synchronized int available() {
-        return checked.remaining() + (isDiscarding ? 0 : count - pos);
+        return checked.remaining() + count - pos;
     }
 
     @Override
@@ -62,6 +69,10 @@ final class BoundedMessages extends BufferedInputStream {
     @Override
     public synchronized int read(byte[] target, int offset, int length) throws IOException {
         while (length > 0 && !checked.hasRemaining()) {
+            if (bodyBytesLeft == 0 && uncutBytes > 0) {
+                beginPiece();
+                break;
+            }
             boolean isHeader = bodyBytesLeft == 0;
             int read =
                     isHeader
@@ -73,10 +84,9 @@ final class BoundedMessages extends BufferedInputStream {
             reads++;
             if (!isHeader) {
                 bodyBytesLeft -= read;
-                if (!isDiscarding) {
-                    return read;
-                }
-            } else if (!header.position(header.position() + read).hasRemaining()) {
+                return read;
+            }
+            if (!header.position(header.position() + read).hasRemaining()) {
                 checkHeader();
             }
         }
@@ -85,20 +95,32 @@ final class BoundedMessages extends BufferedInputStream {
         return given;
     }
 
-    private void checkHeader() {
-        bodyBytesLeft = bodyBytesAt(header, 0);
-        isDiscarding = bodyBytesLeft > bytesMax;
-        checked.clear();
-        if (isDiscarding) {
-            checked.put((byte) 'd')
-                    .putInt(Integer.BYTES + MARKER.length())
-                    .put(MARKER.asByteBuffer());
+    private void checkHeader() throws IOException {
+        long bodyBytes = bodyBytesAt(header, 0);
+        boolean isCut = header.get(0) == 'd' && bodyBytes > pieceBytes;
+        if (bodyBytes > (isCut ? Integer.MAX_VALUE : otherBytesMax)) {
+            throw new IOException("the publisher sent a message of " + bodyBytes + " bytes");
+        }
+        if (isCut) {
+            uncutBytes = bodyBytes;
+            beginPiece();
         } else {
-            checked.put(header.array());
+            bodyBytesLeft = bodyBytes;
+            checked.clear().put(header.array()).flip();
             acceptBuffered();
         }
-        checked.flip();
         header.clear();
+    }
+
+    private void beginPiece() {
+        bodyBytesLeft = Math.min(uncutBytes, pieceBytes);
+        uncutBytes -= bodyBytesLeft;
+        checked.clear()
+                .put((byte) 'd')
+                .putInt(Integer.BYTES + MARKER.length() + 1 + (int) bodyBytesLeft)
+                .put(MARKER.asByteBuffer())
+                .put((byte) (uncutBytes > 0 ? Publisher.PIECE : Publisher.LAST_PIECE))
+                .flip();
     }
 
     /// Checks the headers that have arrived already, so that one read returns many small messages.
@@ -106,7 +128,7 @@ final class BoundedMessages extends BufferedInputStream {
         ByteBuffer buffered = ByteBuffer.wrap(buf);
         while (bodyBytesLeft + HEADER_BYTES <= count - pos) {
             long bodyBytes = bodyBytesAt(buffered, pos + (int) bodyBytesLeft);
-            if (bodyBytes > bytesMax) {
+            if (bodyBytes > pieceBytes) {
                 return;
             }
             bodyBytesLeft += HEADER_BYTES + bodyBytes;

@@ -40,6 +40,10 @@ import org.slf4j.LoggerFactory;
 final class JdbcPublisher implements Publisher {
     private static final Logger log = LoggerFactory.getLogger(JdbcPublisher.class);
     private static final int BATCH_BYTES = 64 << 10;
+
+    /// A longer row or change is passed on in pieces of this size.
+    private static final int PIECE_BYTES = 256 << 10;
+
     private static final int KEEPALIVE_SECONDS = 6;
     private static final int KEEPALIVE_PROBES = 9;
     private static final int KEEPALIVE_PROBES_MAX = 127;
@@ -66,7 +70,11 @@ final class JdbcPublisher implements Publisher {
                         field(QueryExecutorBase.class, "pgStream")
                                 .get(connection.getQueryExecutor());
         Socket socket = stream.getSocket();
-        input = new BoundedMessages(socket.getInputStream(), Runtime.getRuntime().maxMemory() / 16);
+        input =
+                new BoundedMessages(
+                        socket.getInputStream(),
+                        PIECE_BYTES,
+                        Runtime.getRuntime().maxMemory() / 16);
         field(PGStream.class, "pgInput").set(stream, new VisibleBufferedInputStream(input, 8_192));
         // A copy or a new slot may be silent for long, so TCP has to detect a lost server.
         connection.setNetworkTimeout(Runnable::run, 0);
@@ -138,10 +146,9 @@ final class JdbcPublisher implements Publisher {
             if (row == null) {
                 break;
             }
-            if (ByteSlice.wrap(row).equals(BoundedMessages.MARKER)) {
-                throw Publisher.oversized();
-            }
-            batch.putRaw(row, 0, row.length);
+            ByteSlice data = ByteSlice.wrap(row);
+            boolean isPiece = data.startsWith(BoundedMessages.MARKER);
+            batch.putRaw(data.slice(isPiece ? BoundedMessages.MARKER.length() + 1 : 0));
         }
         return batch.intoSlice();
     }
@@ -171,6 +178,9 @@ final class JdbcPublisher implements Publisher {
         private long reads;
         private long heardNanos = clock.nanos();
 
+        /// Whether further pieces of a large message are due.
+        private boolean isInMessage;
+
         SlotChanges(PGReplicationStream stream) {
             this.stream = stream;
         }
@@ -178,12 +188,20 @@ final class JdbcPublisher implements Publisher {
         @Override
         public @Nullable ByteSlice poll() {
             ByteBuffer message = JdbcPublisher.<@Nullable ByteBuffer>call(stream::readPending);
-            return message == null
-                    ? null
-                    : ByteSlice.wrap(
+            if (message == null) {
+                return null;
+            }
+            ByteSlice data =
+                    ByteSlice.wrap(
                             message.array(),
                             message.arrayOffset() + message.position(),
                             message.remaining());
+            boolean wasInMessage = isInMessage;
+            isInMessage = !data.isEmpty() && data.get(0) == PIECE;
+            // The driver has not seen the header of XLogData that begins the first piece.
+            return isInMessage && !wasInMessage
+                    ? ByteSlice.of(PIECE).concat(data.slice(1 + BoundedMessages.MARKER.length()))
+                    : data;
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.quorate.pgwire.codec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.PiecedBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.ResultColumn;
@@ -18,6 +19,9 @@ public final class ReplyWriter {
 
     /// A row is held in memory until it is sent.
     private static final int ROW_BYTES_MAX = 1 << 28;
+
+    /// Longer CopyData is sent in parts of about this size.
+    private static final int PIECE_BYTES = 32 << 10;
 
     private final ByteWriter out;
     private int unfinished = NONE;
@@ -185,10 +189,26 @@ public final class ReplyWriter {
         end(start);
     }
 
-    public void copyData(ByteWriter data) {
+    /// Appends CopyData of any size.
+    ///
+    /// @param flush sends the buffer and empties it. It runs in the middle of a large message, so the
+    ///     connection must end if this method throws
+    public void copyData(PiecedBytes data, Runnable flush) {
         int start = begin('d');
-        out.putRaw(data.backingArray(), 0, data.length());
-        end(start);
+        out.setInt(start - Integer.BYTES, Integer.BYTES + data.length());
+        unfinished = NONE;
+        if (data.length() <= PIECE_BYTES && data.isBuffered()) {
+            out.putRaw(data.buffer().backingArray(), 0, data.length());
+            return;
+        }
+        data.forEachPiece(piece -> {
+            for (int from = 0; from < piece.length(); from += PIECE_BYTES) {
+                out.putRaw(piece.slice(from, Math.min(piece.length(), from + PIECE_BYTES)));
+                if (out.length() >= PIECE_BYTES) {
+                    flush.run();
+                }
+            }
+        });
     }
 
     public void error(String severity, QuorateException error) {

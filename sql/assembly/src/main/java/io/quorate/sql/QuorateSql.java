@@ -515,7 +515,12 @@ public final class QuorateSql
         publishers = connector;
         Subscriptions.Context context =
                 new Subscriptions.Context(
-                        env, services.transactions(), schemas, connector, sessions::openSubscriber);
+                        env,
+                        services.transactions(),
+                        schemas,
+                        services.execution().files(),
+                        connector,
+                        sessions::openSubscriber);
         jobs().schedule(new Subscriptions(context, jobs()));
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.sql.api;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.PiecedBytes;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +16,9 @@ public interface CopyOutSource {
 
     /// Passes pieces to the sink for as long as it returns true. Returns false after the last piece. The buffer
     /// that holds a piece is reused for the next one.
-    default boolean nextWhile(Predicate<ByteWriter> sink) {
-        ByteWriter buffer = new ByteWriter();
+    default boolean nextWhile(Predicate<PiecedBytes> sink) {
         for (ByteSlice piece = next(); piece != null; piece = next()) {
-            buffer.clear();
-            buffer.putRaw(piece);
-            if (!sink.test(buffer)) {
+            if (!sink.test(PiecedBytes.of(piece))) {
                 return true;
             }
         }

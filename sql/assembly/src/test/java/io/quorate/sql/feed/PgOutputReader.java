@@ -15,6 +15,9 @@ import java.util.stream.IntStream;
 
 /// Reads the `pgoutput` messages of one stream, as a consumer does.
 public final class PgOutputReader {
+    /// Stands for a long value that an UPDATE keeps and does not send.
+    public static final String UNCHANGED = "UNCHANGED";
+
     private static final int FIRST_ASSIGNED_OID = 10_000;
 
     private final Map<Integer, Table> tables = new HashMap<>();
@@ -144,6 +147,10 @@ public final class PgOutputReader {
         Map<String, String> values = new LinkedHashMap<>();
         for (String column : table.columns()) {
             byte form = in.get();
+            if (form == 'u') {
+                values.put(column, UNCHANGED);
+                continue;
+            }
             byte[] value = new byte[form == 'n' ? 0 : in.getInt()];
             in.get(value);
             values.put(

@@ -7,7 +7,6 @@ import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.subscription.PublisherCommands;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
 import io.quorate.sql.exec.replica.RemoteTable;
-import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.session.SubscribedTable;
 import io.quorate.sql.session.SubscriberSession;
 import io.quorate.sql.type.datetime.DateTimes;
@@ -110,16 +109,12 @@ final class Applier {
                 SubscribedTable target = targetOf(row.table());
                 if (target != null) {
                     open().bytes += row.bytes();
-
                     pending.add(row, target);
+                } else {
+                    row.release().run();
                 }
             }
             case StreamEvent.Truncate truncate -> truncate(truncate);
-            case StreamEvent.Oversized _ -> {
-                if (!isSkipped()) {
-                    throw Publisher.oversized();
-                }
-            }
             case StreamEvent.Commit commit -> {
                 lsn = 0;
                 pending.endTransaction();

@@ -28,7 +28,7 @@ final class PendingChanges {
     /// By the oid of each table.
     private Map<Long, Long> missingRows = new LinkedHashMap<>();
 
-    private record Group(RemoteTable remote, SubscribedTable target, List<RowChange> changes) {
+    private record Group(RemoteTable remote, SubscribedTable target, List<StreamEvent.Row> rows) {
         boolean takes(StreamEvent.Row row, SubscribedTable table) {
             return target.equals(table) && remote.equals(row.table());
         }
@@ -49,7 +49,7 @@ final class PendingChanges {
         Group group =
                 groups.computeIfAbsent(
                         target.root(), _ -> new Group(row.table(), target, new ArrayList<>()));
-        group.changes().add(row.change());
+        group.rows().add(row);
         lastCaptured = target.isCaptured() ? group : lastCaptured;
         bytes += row.bytes();
         hasRunCode |= target.runsCode();
@@ -72,7 +72,10 @@ final class PendingChanges {
         for (Group group : groups.values()) {
             RemoteTable remote = group.remote();
             try {
-                long missing = session.apply(remote, group.target(), group.changes());
+                List<RowChange> changes =
+                        group.rows().stream().map(StreamEvent.Row::change).toList();
+                long missing = session.apply(remote, group.target(), changes);
+                group.rows().forEach(row -> row.release().run());
                 if (missing > 0) {
                     missingRows.merge(group.target().oid(), missing, Long::sum);
                 }

@@ -9,6 +9,7 @@ import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.type.datetime.DateTimes;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ final class Receiver implements AutoCloseable {
 
     private final Env env;
     private final Publisher.Changes stream;
+    private final PgOutputParser parser;
     private final Runnable disconnect;
     private final long backlogEnd;
     private final LongSupplier stallNanosMax;
@@ -54,6 +56,7 @@ final class Receiver implements AutoCloseable {
     Receiver(
             Env env,
             Publisher.Changes stream,
+            TemporaryFiles files,
             Runnable disconnect,
             long position,
             long backlogEnd,
@@ -63,6 +66,7 @@ final class Receiver implements AutoCloseable {
         progressNanos = env.clock().nanos();
         this.env = env;
         this.stream = stream;
+        parser = new PgOutputParser(files);
         this.backlogEnd = backlogEnd;
         confirmed = position;
         task = env.tasks().start("subscription-receiver", Cancellation.shared(env, this::run));
@@ -112,7 +116,6 @@ final class Receiver implements AutoCloseable {
     }
 
     private void receive() {
-        PgOutputParser parser = new PgOutputParser();
         long statusNanos = env.clock().nanos() - STATUS_NANOS;
         boolean isIdleDue = false;
         while (!isClosed) {
@@ -174,5 +177,6 @@ final class Receiver implements AutoCloseable {
     public void close() {
         isClosed = true;
         task.join();
+        parser.close();
     }
 }

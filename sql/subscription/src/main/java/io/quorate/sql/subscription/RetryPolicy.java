@@ -15,7 +15,8 @@ final class RetryPolicy {
     private static final int QUIET_FAILURES = 4;
 
     /// SQLSTATEs, or their classes, that say nothing about the data.
-    private static final List<String> TRANSIENT = List.of("08", "40", "53100", "55P03", "57", "72");
+    private static final List<String> TRANSIENT =
+            List.of("08", "40", "53100", "53200", "55P03", "57", "72");
 
     private int failures;
     private int transientFailures;

@@ -14,13 +14,12 @@ sealed interface StreamEvent {
     /// @param micros the publisher's time of the commit, since 2000
     record Commit(long end, long micros) implements StreamEvent {}
 
-    /// @param bytes about the memory that it takes
-    record Row(RemoteTable table, RowChange change, int bytes) implements StreamEvent {}
+    /// @param bytes about the memory that it takes, or would take outside a temporary file
+    /// @param release deletes the temporary file of a large change, once it is applied or skipped
+    record Row(RemoteTable table, RowChange change, long bytes, Runnable release)
+            implements StreamEvent {}
 
     record Truncate(List<RemoteTable> tables, boolean restartsIdentity) implements StreamEvent {}
-
-    /// Stands for a change that was too large to be read.
-    record Oversized() implements StreamEvent {}
 
     /// The publisher had nothing more to send at a time of this node's clock.
     record Idle(long position, long micros) implements StreamEvent {}
@@ -28,7 +27,7 @@ sealed interface StreamEvent {
     /// The last event.
     record Failure(QuorateException error) implements StreamEvent {}
 
-    default int bytes() {
+    default long bytes() {
         return 64;
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
 import io.quorate.common.internal.LogText;
+import io.quorate.common.memory.MemoryPool;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.Subscription;
 import io.quorate.sql.ddl.subscription.PublisherCommands;
@@ -89,6 +90,7 @@ final class SubscriptionWorker {
                     new Receiver(
                             context.env(),
                             source.stream(slot, position, attempt.subscription().publications()),
+                            context.files(),
                             publisher::close,
                             position,
                             end,
@@ -102,11 +104,30 @@ final class SubscriptionWorker {
         }
     }
 
+    /// Adds the remedy to the message of a limit that follows from the heap. The views show no hints.
+    private static QuorateException withRemedy(QuorateException error) {
+        if (!MemoryPool.isExceeded(error)) {
+            return error;
+        }
+        String side = error.code() == ErrorCode.CONNECTION_FAILURE ? "publisher" : "subscriber";
+        QuorateException explained =
+                new QuorateException(
+                                ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                                error.message()
+                                        + "; restart the "
+                                        + side
+                                        + "'s nodes with a larger QUORATE_HEAP")
+                        .withDetail(
+                                "Nothing is lost. The subscription then goes on from this row.");
+        String context = error.context();
+        return context == null ? explained : explained.withContext(context);
+    }
+
     /// Stores the error, and logs it unless it is a repetition. Throws if the cluster fails; the scheduler then starts a new job.
     private void report(Attempt attempt, QuorateException error) {
         Subscription subscription = attempt.subscription();
         SubscriptionProgress.Failure failure =
-                SubscriptionProgress.Failure.of(error, policy.culpritOf(error));
+                SubscriptionProgress.Failure.of(withRemedy(error), policy.culpritOf(error));
         boolean isNew =
                 attempt.call(rows -> {
                     boolean isKnown =

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Subscription;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.subscription.SubscriptionProgress;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
+import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.sql.internal.job.Jobs;
@@ -44,6 +45,7 @@ public final class Subscriptions implements JobSource {
             Env env,
             NodeTransactions transactions,
             SchemaManager schemas,
+            TemporaryFiles files,
             Publisher.Connector publishers,
             Sessions sessions) {}
 

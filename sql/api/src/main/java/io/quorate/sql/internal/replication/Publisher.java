@@ -1,8 +1,6 @@
 package io.quorate.sql.internal.replication;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +10,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Errors of the server and of the network have the code CONNECTION_FAILURE, with the server's SQLSTATE if it sent one.
 public interface Publisher extends AutoCloseable {
-    /// The only byte of the message that a [Changes] gives in place of one that is too large for this node.
-    char OVERSIZED = '!';
+    /// The first byte of a piece of a large message in [Changes], unless the piece is the last.
+    char PIECE = '+';
+
+    /// The first byte of the last piece of a large message in [Changes].
+    char LAST_PIECE = '.';
 
     interface Connector {
         /// @param application the `application_name`, unless the connection string has one
@@ -24,7 +25,7 @@ public interface Publisher extends AutoCloseable {
     /// Runs one statement or replication command, and returns its rows as text.
     List<List<@Nullable String>> query(String sql);
 
-    /// Runs COPY TO STDOUT. The result gives its data in batches, and then null.
+    /// Runs COPY TO STDOUT. The result gives its data in batches, cut anywhere, and then null.
     Supplier<@Nullable ByteSlice> copy(String sql);
 
     /// Starts streaming the transactions that commit at or after a position, with version 1 of `pgoutput`.
@@ -37,7 +38,7 @@ public interface Publisher extends AutoCloseable {
     void close();
 
     interface Changes {
-        /// The next message of `pgoutput`; null if none has arrived.
+        /// The next message of `pgoutput`, or the next piece of a large one; null if none has arrived.
         @Nullable ByteSlice poll();
 
         /// The position of the last message or keepalive.
@@ -48,11 +49,5 @@ public interface Publisher extends AutoCloseable {
 
         /// Lets the slot advance to a position, and asks for a keepalive.
         void confirm(long position);
-    }
-
-    static QuorateException oversized() {
-        return new QuorateException(
-                        ErrorCode.PROGRAM_LIMIT_EXCEEDED, "a row of the publisher is too large")
-                .withDetail("Its text may take a sixteenth of the node's heap.");
     }
 }

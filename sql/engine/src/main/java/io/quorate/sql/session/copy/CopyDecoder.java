@@ -7,12 +7,14 @@ import io.quorate.common.error.QuorateException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts a stream of pieces into lines and these into fields. A line may span pieces; in csv a quoted
 /// field may span lines.
 public final class CopyDecoder implements CopyReader {
     private static final int EXCERPT_CHARACTERS = 100;
+    private static final int LONG_LINE_BYTES = 1 << 20;
     private static final String END_MARKER = "\\.";
     private static final long ONES = 0x0101_0101_0101_0101L;
     private static final long HIGH_BITS = ONES << 7;
@@ -44,6 +46,12 @@ public final class CopyDecoder implements CopyReader {
     private boolean ended;
     private long lineNumber;
 
+    /// Null if every line is read whole.
+    private @Nullable Supplier<LongLine> longLines;
+
+    /// Has the beginning of the current line, if that is long. `line` has what came since.
+    private @Nullable LongLine longLine;
+
     /// @param table its name, for errors
     /// @param isMarkerCsvData whether a line `\.` in the middle of CSV is a row
     /// @param rows is given one field per column, null for NULL
@@ -63,6 +71,13 @@ public final class CopyDecoder implements CopyReader {
         this.fields = new CopyFields(options, options.delimiter(), columns);
     }
 
+    /// Lets the lines that grow long be read value by value, if they are text in UTF-8. Their rows then
+    /// go to the consumer of their [LongLine].
+    CopyDecoder withLongLines(Supplier<LongLine> readers) {
+        longLines = !options.csv() && options.encoding().isUtf8() ? readers : null;
+        return this;
+    }
+
     @Override
     public void data(ByteSlice piece) {
         CopyRowSize.count(line.length());
@@ -79,6 +94,27 @@ public final class CopyDecoder implements CopyReader {
                 }
             }
             at = end + 1;
+        }
+        boolean isRow = !ended && (begun || !options.header());
+        if (longLines != null && isRow && line.length() >= LONG_LINE_BYTES) {
+            ByteSlice bytes = line.toSlice();
+            line.clear();
+            if (longLine == null) {
+                longLine = longLines.get();
+                storedByteOrderMark |= !begun && CopyHints.hasByteOrderMark(bytes);
+                begun = true;
+                lineNumber++;
+            }
+            addTo(longLine, bytes, false);
+        }
+    }
+
+    private void addTo(LongLine reader, ByteSlice bytes, boolean isLast) {
+        try {
+            reader.add(bytes, isLast);
+        } catch (QuorateException error) {
+            String column = reader.columnName();
+            throw located(error, place() + (column == null ? "" : ", column " + column));
         }
     }
 
@@ -124,7 +160,7 @@ public final class CopyDecoder implements CopyReader {
             throw bad("unterminated CSV quoted field")
                     .withContext(place() + ": " + excerpt(start.replace('\0', ' ')));
         }
-        if (line.length() > 0) {
+        if (line.length() > 0 || longLine != null) {
             endLine();
         }
     }
@@ -210,6 +246,12 @@ public final class CopyDecoder implements CopyReader {
     }
 
     private void endLine(ByteSlice bytes) {
+        LongLine reader = longLine;
+        if (reader != null) {
+            longLine = null;
+            addTo(reader, bytes, true);
+            return;
+        }
         if (ended && readsPastMarker) {
             ended = false;
             try {
@@ -264,10 +306,10 @@ public final class CopyDecoder implements CopyReader {
 
     private void row(List<@Nullable String> values) {
         if (values.size() > columns.size()) {
-            throw bad("extra data after last expected column");
+            throw extraData();
         }
         if (values.size() < columns.size()) {
-            throw bad("missing data for column \"" + columns.get(values.size()) + "\"");
+            throw missingData(columns.get(values.size()));
         }
         rows.accept(values);
     }
@@ -328,6 +370,14 @@ public final class CopyDecoder implements CopyReader {
 
     private static QuorateException hinted(QuorateException error, @Nullable String hint) {
         return hint == null || error.hint() != null ? error : error.withHint(hint);
+    }
+
+    static QuorateException extraData() {
+        return bad("extra data after last expected column");
+    }
+
+    static QuorateException missingData(String column) {
+        return bad("missing data for column \"" + column + "\"");
     }
 
     private static QuorateException bad(String message) {

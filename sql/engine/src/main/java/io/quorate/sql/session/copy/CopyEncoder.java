@@ -1,18 +1,25 @@
 package io.quorate.sql.session.copy;
 
 import io.quorate.common.bytes.ByteSearch;
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.PiecedBytes;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.type.encoding.TextPieces;
 import io.quorate.sql.type.encoding.TypeText;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows as lines. Each value is printed into the line, and rewritten only if it needs escapes or quotes.
-/// All lines share one buffer.
+/// All lines share one buffer. In text format and UTF-8, large values stay out of it, and are printed
+/// while the line is sent.
 final class CopyEncoder {
     private static final byte[] END_MARKER = {'\\', '.'};
 
@@ -23,6 +30,7 @@ final class CopyEncoder {
     private final boolean[] forceQuote;
     private final boolean[] mayNeedEscapes;
     private final ByteWriter line = new ByteWriter(256);
+    private final PiecedBytes message = new PiecedBytes(line);
 
     CopyEncoder(CopyOptions options, List<OutputColumn> columns, SessionFormat format) {
         this.options = options;
@@ -48,16 +56,21 @@ final class CopyEncoder {
     }
 
     /// The line with the columns' names.
-    ByteWriter header() {
+    PiecedBytes header() {
         return line(columns.stream().map(OutputColumn::name).toArray(), true);
     }
 
-    ByteWriter row(@Nullable Object[] values) {
+    PiecedBytes row(@Nullable Object[] values) {
         return line(values, false);
     }
 
-    private ByteWriter line(@Nullable Object[] values, boolean isHeader) {
-        line.clear();
+    /// Lets go of the last row's large values, before the next row is read.
+    void forgetRow() {
+        message.clear();
+    }
+
+    private PiecedBytes line(@Nullable Object[] values, boolean isHeader) {
+        message.clear();
         for (int i = 0; i < values.length; i++) {
             if (i > 0) {
                 line.putByte(options.delimiter());
@@ -65,6 +78,11 @@ final class CopyEncoder {
             Object value = values[i];
             if (value == null) {
                 line.putRaw(nullText);
+                continue;
+            }
+            if (!isHeader && isDeferred(value)) {
+                SqlType type = columns.get(i).type();
+                message.defer(sink -> printEscaped(type, value, sink));
                 continue;
             }
             int start = line.length();
@@ -75,7 +93,7 @@ final class CopyEncoder {
             CopyRowSize.countEncoded(line.length());
             if (!options.csv()) {
                 if (isHeader || mayNeedEscapes[i]) {
-                    escape(start);
+                    escape(line, start);
                 }
             } else if ((!isHeader && forceQuote[i]) || needsQuotes(start)) {
                 quote(start);
@@ -87,25 +105,46 @@ final class CopyEncoder {
             line.clear();
             line.putRaw(options.encoding().encode(text));
         }
-        return line;
+        return message;
     }
 
-    private void escape(int start) {
+    private boolean isDeferred(Object value) {
+        long bytes = ValueSize.estimate(value);
+        return bytes >= StatementMemory.LARGE_BYTES
+                && !message.hasRoomFor(bytes)
+                && !options.csv()
+                && options.encoding().isUtf8();
+    }
+
+    private void printEscaped(SqlType type, Object value, Consumer<ByteSlice> sink) {
+        ByteWriter escaped = new ByteWriter();
+        TextPieces.print(
+                type,
+                value,
+                format,
+                piece -> {
+                    escaped.clear();
+                    escaped.putRaw(piece);
+                    escape(escaped, 0);
+                    sink.accept(ByteSlice.wrap(escaped.backingArray(), 0, escaped.length()));
+                });
+    }
+
+    private void escape(ByteWriter out, int start) {
         char delimiter = options.delimiter();
-        int first =
-                ByteSearch.controlOr('\\', delimiter, line.backingArray(), start, line.length());
-        if (first == line.length()) {
+        int first = ByteSearch.controlOr('\\', delimiter, out.backingArray(), start, out.length());
+        if (first == out.length()) {
             return;
         }
-        byte[] rest = takeFrom(first);
+        byte[] rest = takeFrom(out, first);
         for (int at = 0; at < rest.length; ) {
             int named = "\b\f\n\r\t\013\\".indexOf(rest[at]);
             if (named >= 0 || rest[at] == delimiter) {
-                line.putByte('\\');
+                out.putByte('\\');
             }
-            line.putByte(named >= 0 ? "bfnrtv\\".charAt(named) : rest[at]);
+            out.putByte(named >= 0 ? "bfnrtv\\".charAt(named) : rest[at]);
             int next = ByteSearch.controlOr('\\', delimiter, rest, at + 1, rest.length);
-            line.putRaw(rest, at + 1, next - at - 1);
+            out.putRaw(rest, at + 1, next - at - 1);
             at = next;
         }
     }
@@ -129,7 +168,7 @@ final class CopyEncoder {
     }
 
     private void quote(int start) {
-        byte[] field = takeFrom(start);
+        byte[] field = takeFrom(line, start);
         line.putByte(options.quote());
         for (int at = 0; at < field.length; ) {
             if (field[at] == options.quote() || field[at] == options.escape()) {
@@ -144,10 +183,10 @@ final class CopyEncoder {
         line.putByte(options.quote());
     }
 
-    /// Removes the end of the line and returns it.
-    private byte[] takeFrom(int start) {
-        byte[] end = Arrays.copyOfRange(line.backingArray(), start, line.length());
-        line.truncate(start);
+    /// Removes the end of a buffer and returns it.
+    private static byte[] takeFrom(ByteWriter out, int start) {
+        byte[] end = Arrays.copyOfRange(out.backingArray(), start, out.length());
+        out.truncate(start);
         return end;
     }
 }

@@ -67,10 +67,12 @@ final class CopyFields {
 
     /// Octal and hexadecimal escapes stand for bytes of UTF-8.
     private static String unescape(String raw) {
-        if (raw.indexOf('\\') < 0) {
-            return raw;
-        }
-        ByteSlice bytes = ByteSlice.utf8(raw);
+        return raw.indexOf('\\') < 0
+                ? raw
+                : CharacterEncoding.UTF8.decode(unescape(ByteSlice.utf8(raw)));
+    }
+
+    static ByteSlice unescape(ByteSlice bytes) {
         ByteWriter plain = new ByteWriter(bytes.length());
         for (int i = 0; i < bytes.length(); i++) {
             byte next = bytes.get(i);
@@ -91,7 +93,7 @@ final class CopyFields {
                 default -> plain.putByte(escaped);
             }
         }
-        return CharacterEncoding.UTF8.decode(plain.toSlice());
+        return plain.intoSlice();
     }
 
     /// Appends the byte whose digits begin at `from`, or the character before if there are none. Returns the

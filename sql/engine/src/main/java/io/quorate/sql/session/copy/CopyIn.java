@@ -32,6 +32,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -136,11 +137,13 @@ final class CopyIn implements CopyInSink {
                 options.binary()
                         ? new BinaryCopyDecoder(columns.size(), this::binaryRow)
                         : new CopyDecoder(
-                                options,
-                                table.name(),
-                                target.names(),
-                                schema.has(Difference.CSV_WITHOUT_END_MARKER),
-                                this::textRow);
+                                        options,
+                                        table.name(),
+                                        target.names(),
+                                        schema.has(Difference.CSV_WITHOUT_END_MARKER),
+                                        this::textRow)
+                                .withLongLines(() ->
+                                        new LongLine(options, columns, format, this::decodedRow));
     }
 
     private static ExecutionContext begin(StatementContext statement, @Nullable Object[] values) {
@@ -234,6 +237,13 @@ final class CopyIn implements CopyInSink {
             values[i] = decoded(columns.get(i), fields.get(i));
         }
         row();
+    }
+
+    private void decodedRow(@Nullable Object[] decoded) {
+        System.arraycopy(decoded, 0, values, 0, values.length);
+        row();
+        // The next long line is counted without this one.
+        Arrays.fill(values, null);
     }
 
     private void binaryRow(List<@Nullable ByteSlice> fields) {

@@ -2,7 +2,9 @@ package io.quorate.sql.session.copy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.PiecedBytes;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.CopyOutSource;
 import io.quorate.sql.exec.spill.RowSource;
@@ -54,13 +56,17 @@ final class CopyOut implements CopyOutSource {
 
     @Override
     public @Nullable ByteSlice next() {
-        ByteWriter piece = encodeNext();
-        return piece == null ? null : piece.toSlice();
+        PiecedBytes piece = encodeNext();
+        if (piece == null) {
+            return null;
+        }
+        StatementMemory.need(piece.length());
+        return piece.toSlice();
     }
 
     @Override
-    public boolean nextWhile(Predicate<ByteWriter> sink) {
-        for (ByteWriter piece = encodeNext(); piece != null; piece = encodeNext()) {
+    public boolean nextWhile(Predicate<PiecedBytes> sink) {
+        for (PiecedBytes piece = encodeNext(); piece != null; piece = encodeNext()) {
             if (!sink.test(piece)) {
                 return true;
             }
@@ -68,11 +74,12 @@ final class CopyOut implements CopyOutSource {
         return false;
     }
 
-    private @Nullable ByteWriter encodeNext() {
+    private @Nullable PiecedBytes encodeNext() {
         if (headerDue) {
             headerDue = false;
             return options.binary() ? buffered(BinaryCopyEncoder.header()) : encoder.header();
         }
+        encoder.forgetRow();
         @Nullable Object[] row = source.next();
         if (row != null) {
             rows++;
@@ -87,13 +94,13 @@ final class CopyOut implements CopyOutSource {
         return null;
     }
 
-    private ByteWriter buffered(ByteSlice piece) {
+    private PiecedBytes buffered(ByteSlice piece) {
         tuple.clear();
         tuple.putRaw(piece);
-        return tuple;
+        return new PiecedBytes(tuple);
     }
 
-    private ByteWriter binary(@Nullable Object[] row) {
+    private PiecedBytes binary(@Nullable Object[] row) {
         tuple.clear();
         tuple.putShort(row.length);
         for (int i = 0; i < row.length; i++) {
@@ -101,7 +108,7 @@ final class CopyOut implements CopyOutSource {
             TypeBinary.encodeField(columns.get(i).type(), row[i], tuple, format);
         }
         CopyRowSize.count(tuple.length());
-        return tuple;
+        return new PiecedBytes(tuple);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.quorate.sql.session.portal;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.PiecedBytes;
 import io.quorate.common.env.Clock;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
@@ -258,7 +258,7 @@ public final class TimedPortal implements QueryPortal {
         }
 
         @Override
-        public boolean nextWhile(Predicate<ByteWriter> sink) {
+        public boolean nextWhile(Predicate<PiecedBytes> sink) {
             return timed(() -> rows.nextWhile(sink));
         }
 

@@ -127,7 +127,7 @@ public record SlotFunctions(ChangeLog log, SessionSlots slots) {
                     && (!decoder.isDrained() || decoder.fetch(limit))) {
                 Decoder.Message message = decoder.next();
                 if (message != null) {
-                    StatementMemory.pin(ROW_BYTES + message.data().length());
+                    StatementMemory.pin((long) ROW_BYTES + message.data().length());
                     rows.add(row(message));
                     bytes += message.data().length();
                 }
@@ -155,7 +155,7 @@ public record SlotFunctions(ChangeLog log, SessionSlots slots) {
         return List.of(
                 new TypedDatum(SqlType.PG_LSN, message.lsn()),
                 new TypedDatum(SqlType.XID, message.xid()),
-                new TypedDatum(SqlType.BYTEA, message.data()));
+                new TypedDatum(SqlType.BYTEA, message.data().toSlice()));
     }
 
     private static long atMost(long limit, long lsn) {

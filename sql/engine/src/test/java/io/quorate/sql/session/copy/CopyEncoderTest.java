@@ -71,9 +71,9 @@ class CopyEncoderTest {
                             options(false, delimiter.charAt(0)),
                             List.of(OutputColumn.computed("a\\b", SqlType.INT8)),
                             SessionFormat.DEFAULT);
-            assertThat(encoder.header().toUtf8()).isEqualTo("a\\\\b\n");
+            assertThat(encoder.header().toSlice().toUtf8()).isEqualTo("a\\\\b\n");
             for (long number : random.longs(100).toArray()) {
-                assertThat(encoder.row(new Object[] {number}).toUtf8())
+                assertThat(encoder.row(new Object[] {number}).toSlice().toUtf8())
                         .isEqualTo((number + "\n").replace(delimiter, "\\" + delimiter));
             }
         }
@@ -105,7 +105,7 @@ class CopyEncoderTest {
         for (int i = 0; i < 5_000; i++) {
             String first = field();
             String last = field();
-            assertThat(encoder.row(new @Nullable Object[] {first, null, last}).toUtf8())
+            assertThat(encoder.row(new @Nullable Object[] {first, null, last}).toSlice().toUtf8())
                     .isEqualTo(reference.apply(first) + ";nil;" + reference.apply(last) + "\n");
         }
     }

@@ -15,15 +15,15 @@ import io.quorate.sql.exec.RepeatedInsert;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.AfterEvents;
 import io.quorate.sql.exec.dml.ReplicaWriter;
+import io.quorate.sql.exec.row.RowOperators;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.row.TableRows;
-import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SessionFormat;
-import io.quorate.sql.type.encoding.TypeBinary;
-import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.sql.type.encoding.RowTextReader;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
@@ -106,6 +106,20 @@ public final class ChangeBatch {
                 values.close();
             }
         }
+
+        /// Makes a row that takes some values from an old one, without reading the long ones.
+        @Nullable Object[] row(@Nullable Object[] oldRow, BitSet kept) {
+            List<Scalar> cells = ((PlanNode.Values) node().input()).tuples().getFirst();
+            Frame frame = newFrame();
+            @Nullable Object[] row = new Object[cells.size()];
+            for (int i = 0; i < row.length; i++) {
+                row[i] =
+                        kept.get(i)
+                                ? oldRow[i]
+                                : RowOperators.ValuesOperator.valueOf(cells.get(i), frame);
+            }
+            return row;
+        }
     }
 
     /// @param context has room for the parameters of both plans
@@ -139,20 +153,23 @@ public final class ChangeBatch {
     /// Returns how many changes took effect. An UPDATE or DELETE whose row is missing does not.
     public long apply(List<RowChange> changes) {
         List<RowFinder.Search> searches = new ArrayList<>();
+        List<RowTextReader> readers = new ArrayList<>(changes.size());
         for (RowChange change : changes) {
+            readers.add(new RowTextReader(format));
             if (change.identity() != null) {
-                searches.add(searchOf(change.identity()));
+                searches.add(searchOf(change.identity(), readers.getLast()));
             }
         }
         Set<ByteSlice> locked = prefetch(searches);
         Iterator<RowFinder.Search> next = searches.iterator();
         long missing = 0;
-        for (RowChange change : changes) {
+        for (int i = 0; i < changes.size(); i++) {
             Cancellation.step();
+            RowChange change = changes.get(i);
             if (change.identity() == null) {
-                bind(change, null);
+                bind(change, readers.get(i));
                 writer.insert(inserted.row());
-            } else if (!change(next.next().find(statement), change, locked)) {
+            } else if (!change(next.next().find(statement), change, readers.get(i), locked)) {
                 missing++;
             }
         }
@@ -160,12 +177,13 @@ public final class ChangeBatch {
         return changes.size() - missing;
     }
 
-    private RowFinder.Search searchOf(List<@Nullable ByteSlice> identity) {
+    private RowFinder.Search searchOf(List<@Nullable SentValue> identity, RowTextReader reader) {
         Cancellation.step();
         @Nullable Object[] row = new Object[table.columns().size()];
         @Nullable Object[] values = new Object[identityPositions.length];
         for (int i = 0; i < values.length; i++) {
-            values[i] = decode(identityPositions[i], identity.get(remote.identity().get(i)));
+            values[i] =
+                    decode(identityPositions[i], identity.get(remote.identity().get(i)), reader);
             row[identityPositions[i]] = values[i];
         }
         if (finders.isEmpty()) {
@@ -225,7 +243,11 @@ public final class ChangeBatch {
         return new HashSet<>(rowKeys);
     }
 
-    private boolean change(@Nullable KeyValue stored, RowChange change, Set<ByteSlice> locked) {
+    private boolean change(
+            @Nullable KeyValue stored,
+            RowChange change,
+            RowTextReader reader,
+            Set<ByteSlice> locked) {
         if (stored == null) {
             return false;
         }
@@ -236,19 +258,23 @@ public final class ChangeBatch {
         if (change.values() == null) {
             writer.delete(stored.key(), oldRow);
         } else {
-            bind(change, oldRow);
-            writer.update(stored.key(), oldRow, updated.row());
+            BitSet kept = bind(change, reader);
+            writer.update(stored.key(), oldRow, updated.row(oldRow, kept));
         }
         return true;
     }
 
-    private void bind(RowChange change, @Nullable Object @Nullable [] oldRow) {
-        List<@Nullable ByteSlice> values = Check.present(change.values(), "it has a new row");
+    /// Sets the parameters to the values that a change sends. Returns the positions of the other
+    /// columns, whose values an UPDATE keeps.
+    private BitSet bind(RowChange change, RowTextReader reader) {
+        BitSet kept = new BitSet(0);
+        Arrays.fill(parameters, null);
+        List<@Nullable SentValue> values = Check.present(change.values(), "it has a new row");
         for (int i = 0; i < positions.length; i++) {
             if (numbers[i] >= 0 && !change.unchanged().get(numbers[i])) {
-                parameters[i] = decode(positions[i], values.get(numbers[i]));
-            } else if (oldRow != null) {
-                parameters[i] = LazyValue.resolve(oldRow[positions[i]]);
+                parameters[i] = decode(positions[i], values.get(numbers[i]), reader);
+            } else if (change.identity() != null) {
+                kept.set(positions[i]);
             } else if (numbers[i] >= 0) {
                 throw new QuorateException(
                                 ErrorCode.DATA_EXCEPTION,
@@ -259,12 +285,10 @@ public final class ChangeBatch {
                                 "An UPDATE that moves a row into a row filter omits large values, unless the table has REPLICA IDENTITY FULL.");
             }
         }
+        return kept;
     }
 
-    private @Nullable Object decode(int position, @Nullable ByteSlice text) {
-        return text == null
-                ? null
-                : TypeText.decode(
-                        table.columns().get(position).type(), TypeBinary.utf8(text), format);
+    private @Nullable Object decode(int position, @Nullable SentValue text, RowTextReader reader) {
+        return text == null ? null : text.read(table.columns().get(position).type(), reader);
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.sql.exec.replica;
 
-import io.quorate.common.bytes.ByteSlice;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// @param values null for a DELETE
 /// @param unchanged the columns whose values an UPDATE keeps, and does not send
 public record RowChange(
-        @Nullable List<@Nullable ByteSlice> identity,
-        @Nullable List<@Nullable ByteSlice> values,
+        @Nullable List<@Nullable SentValue> identity,
+        @Nullable List<@Nullable SentValue> values,
         BitSet unchanged) {}

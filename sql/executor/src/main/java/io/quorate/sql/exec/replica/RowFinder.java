@@ -12,9 +12,11 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.AccessMethod;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.LongValue;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.LazyValue;
+import io.quorate.sql.type.encoding.TextPieces;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.StatementAccess;
@@ -137,11 +139,18 @@ final class RowFinder {
         /// Compares stored forms, which types without an equality have too, and which tell 1.0 from 1.00.
         private boolean matches(@Nullable Object[] row) {
             for (int position : positions) {
-                if (!Objects.equals(stored(row, position), stored(wanted, position))) {
+                if (!isWanted(row, position)) {
                     return false;
                 }
             }
             return true;
+        }
+
+        /// Compares a long string or `bytea` by its hash, without reading it.
+        private boolean isWanted(@Nullable Object[] row, int position) {
+            return row[position] instanceof LongValue value && TextPieces.isPlain(value.type())
+                    ? LongValue.areSame(value, wanted[position])
+                    : Objects.equals(stored(row, position), stored(wanted, position));
         }
 
         private @Nullable ByteSlice stored(@Nullable Object[] row, int position) {

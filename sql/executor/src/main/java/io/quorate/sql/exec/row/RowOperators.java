@@ -45,16 +45,19 @@ public final class RowOperators {
             @Nullable Object[] row = new Object[tuple.size()];
             long bytes = 0;
             for (int i = 0; i < row.length; i++) {
-                Scalar cell = tuple.get(i);
-                row[i] =
-                        cell.expr() instanceof Expr.Constant constant
-                                ? constant.value()
-                                : frame.evaluate(cell, Evaluator.NO_ROW);
+                row[i] = valueOf(tuple.get(i), frame);
                 bytes += ValueSize.estimate(row[i]);
                 StatementMemory.need(bytes);
             }
             Cancellation.step();
             return row;
+        }
+
+        /// Evaluates a cell of VALUES. A constant one has no compiled form.
+        public static @Nullable Object valueOf(Scalar cell, Frame frame) {
+            return cell.expr() instanceof Expr.Constant constant
+                    ? constant.value()
+                    : frame.evaluate(cell, Evaluator.NO_ROW);
         }
 
         @Override

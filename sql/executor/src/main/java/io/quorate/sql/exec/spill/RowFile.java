@@ -6,8 +6,6 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Disk.DiskFile;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -225,13 +223,7 @@ final class RowFile implements AutoCloseable {
         CRC32C sum = new CRC32C();
         sum.update(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
         if (!right || header.getInt() != (int) sum.getValue()) {
-            throw new QuorateException(
-                            ErrorCode.DATA_CORRUPTED,
-                            "the temporary file "
-                                    + path
-                                    + " is not as it was written, from byte "
-                                    + blockStarts[number])
-                    .withHint("Look after the disk; the database itself is not concerned.");
+            throw TemporaryFiles.corrupted(path, blockStarts[number]);
         }
         return ByteSlice.wrap(bytes).slice(HEADER_BYTES);
     }

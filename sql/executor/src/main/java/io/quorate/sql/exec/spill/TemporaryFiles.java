@@ -117,6 +117,17 @@ public final class TemporaryFiles {
                         ErrorCode.IO_ERROR, what + ": " + failure.getMessage(), failure);
     }
 
+    /// Returns the error for a block with a wrong checksum.
+    static QuorateException corrupted(String path, long position) {
+        return new QuorateException(
+                        ErrorCode.DATA_CORRUPTED,
+                        "the temporary file "
+                                + path
+                                + " is not as it was written, from byte "
+                                + position)
+                .withHint("Look after the disk; the database itself is not concerned.");
+    }
+
     private static QuorateException full(@Nullable IOException cause) {
         String message = "the disk has no room for the temporary files of this query";
         QuorateException error =

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.memory.StatementMemory;
@@ -29,6 +30,12 @@ public final class CapturedChanges {
 
     /// What a leaf may send to its gateway.
     private static final int LEAF_BYTES_MAX = 1 << 20;
+
+    /// With each `bytea` as text, a change of this size still fits a message of the protocol.
+    private static final int ENTRY_BYTES_MAX = 1_000_000_000;
+
+    /// Room for the kind, table, lengths and kept positions of an entry.
+    private static final int ENTRY_FRAME_BYTES = 256;
 
     private static final int KEPT_TABLES_MAX = 16;
 
@@ -173,13 +180,29 @@ public final class CapturedChanges {
 
     /// Each entry follows its length.
     private void append(Entry entry) {
-        ByteWriter out = new ByteWriter();
+        count(entry.payloadBytes());
+        ByteWriter out = new ByteWriter((int) entry.payloadBytes() + ENTRY_FRAME_BYTES);
         out.putInt(0);
         entry.write(out);
-        // As much as a reader needs: it could never pass a change that is too large for it.
-        StatementMemory.need(4L * out.length());
         out.setInt(0, out.length() - Integer.BYTES);
         append(out.intoSlice());
+    }
+
+    /// Counts a change that is being logged. Throws 54000 if it is too large, or 53200.
+    static void count(long bytes) {
+        if (bytes > ENTRY_BYTES_MAX) {
+            throw new QuorateException(
+                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                            "a change of a published row exceeds " + ENTRY_BYTES_MAX + " bytes")
+                    .withHint("Set the row's long values in several statements.");
+        }
+        // The values, their stored forms, the logged row and the entry.
+        StatementMemory.need(4 * bytes);
+    }
+
+    /// Returns whether an update may be logged without the long values that it keeps.
+    boolean omitsKeptValues() {
+        return log.omitsKeptValues();
     }
 
     private void append(ByteSlice bytes) {

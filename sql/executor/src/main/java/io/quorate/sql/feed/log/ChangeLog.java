@@ -6,6 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.VersionPage;
@@ -98,6 +99,10 @@ public final class ChangeLog {
             }
             throw error;
         }
+    }
+
+    boolean omitsKeptValues() {
+        return ClusterFeature.UNCHANGED_VALUES.isActive(env);
     }
 
     InternalTransaction beginWriter() {

@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,10 @@ public sealed interface Entry {
     record Insert(long table, ByteSlice row) implements Entry {}
 
     /// @param oldRow null if the replica identity is an index whose values stay
-    record Update(long table, @Nullable ByteSlice oldRow, ByteSlice row) implements Entry {}
+    /// @param kept the positions of the long values that stay, for which `row` has NULL. Empty if an
+    ///     old row is logged, unless that has all columns
+    record Update(long table, @Nullable ByteSlice oldRow, ByteSlice row, BitSet kept)
+            implements Entry {}
 
     record Delete(long table, ByteSlice oldRow) implements Entry {}
 
@@ -26,6 +30,19 @@ public sealed interface Entry {
 
     /// Of `pg_logical_emit_message`. One that is not transactional is the only entry of its transaction.
     record Message(boolean isTransactional, String prefix, ByteSlice content) implements Entry {}
+
+    /// Returns the bytes of the entry's rows or content, which are nearly all of a large entry.
+    default long payloadBytes() {
+        return switch (this) {
+            case Message message -> message.content().length();
+            case Described described -> described.layout().length();
+            case Insert insert -> insert.row().length();
+            case Delete delete -> delete.oldRow().length();
+            case Update(long _, ByteSlice oldRow, ByteSlice row, BitSet _) ->
+                    (long) row.length() + (oldRow == null ? 0 : oldRow.length());
+            case Truncate _ -> 0;
+        };
+    }
 
     default void write(ByteWriter out) {
         switch (this) {
@@ -40,7 +57,12 @@ public sealed interface Entry {
             case Delete(long table, ByteSlice oldRow) -> write('D', table, oldRow, out);
             case Update update -> {
                 ByteSlice oldRow = update.oldRow();
-                write(oldRow == null ? 'U' : 'K', update.table(), update.row(), out);
+                boolean keeps = !update.kept().isEmpty();
+                write(keeps ? 'P' : oldRow == null ? 'U' : 'K', update.table(), update.row(), out);
+                if (keeps) {
+                    out.putBytes(ByteSlice.wrap(update.kept().toByteArray()));
+                    out.putBoolean(oldRow != null);
+                }
                 if (oldRow != null) {
                     out.putBytes(oldRow);
                 }
@@ -79,8 +101,12 @@ public sealed interface Entry {
             case 'L' -> new Described(table, bytes);
             case 'I' -> new Insert(table, bytes);
             case 'D' -> new Delete(table, bytes);
-            case 'U' -> new Update(table, null, bytes);
-            case 'K' -> new Update(table, in.getBytes(), bytes);
+            case 'U' -> new Update(table, null, bytes, new BitSet(0));
+            case 'K' -> new Update(table, in.getBytes(), bytes, new BitSet(0));
+            case 'P' -> {
+                BitSet kept = BitSet.valueOf(in.getBytes().asByteBuffer());
+                yield new Update(table, in.getBoolean() ? in.getBytes() : null, bytes, kept);
+            }
             default -> throw new CorruptBytes("a logged change of kind " + kind);
         };
     }

@@ -80,7 +80,8 @@ public final class LoggedTransaction {
             return null;
         }
         int length = new ByteReader(take(Integer.BYTES)).getInt();
-        StatementMemory.need(4L * length);
+        // The entry, and a value that is decoded from it.
+        StatementMemory.need(2L * length);
         Entry entry = Entry.read(new ByteReader(take(length)));
         if (!(entry instanceof Entry.Described)) {
             changesRead++;

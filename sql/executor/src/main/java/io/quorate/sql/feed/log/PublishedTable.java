@@ -5,20 +5,24 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Publication.Action;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.row.LongValue;
 import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.RowTextSize;
+import io.quorate.sql.type.encoding.TextPieces;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.encoding.ValueEncoding;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// What the publications of a table ask of its writers under one schema. For one thread.
@@ -134,35 +138,79 @@ final class PublishedTable {
                 .formatted(action == Action.UPDATE ? "update" : "delete from", table.name());
     }
 
-    /// A row in the form of an [Entry].
+    /// Returns the positions of the long values that an update keeps, and that a consumer does not
+    /// need to find the row.
+    BitSet keptValues(@Nullable Object[] oldRow, @Nullable Object[] newRow) {
+        BitSet kept = new BitSet(0);
+        for (int i = 0; i < columns().size(); i++) {
+            if (oldRow[i] instanceof LongValue && LongValue.areSame(oldRow[i], newRow[i])) {
+                kept.set(i);
+            }
+        }
+        if (!kept.isEmpty() && !hasFullIdentity()) {
+            // An ancestor as which the table is published may have another identity.
+            layout().tables().stream()
+                    .flatMap(each -> each.columns().stream())
+                    .filter(Layout.Column::isKey)
+                    .forEach(column -> kept.clear(column.source()));
+        }
+        return kept;
+    }
+
+    /// Encodes the replica identity of a row, in the form of an [Entry].
+    ByteSlice encodeIdentity(@Nullable Object[] row, ObjectNames names, RowTextSize size) {
+        List<Layout.Column> columns = columns();
+        return encode(row, position -> columns.get(position).isKey(), names, size);
+    }
+
+    /// Encodes a row in the form of an [Entry]. Throws 54000 if a subscriber with this node's heap
+    /// could not read it.
     ///
-    /// @param isOld whether only the replica identity is wanted
+    /// @param isWanted tests a position. The other columns are NULL
     /// @param names for the values that are logged as text
-    ByteSlice encode(@Nullable Object[] row, boolean isOld, ObjectNames names) {
-        List<Layout.Column> columns = layout().tables().getFirst().columns();
+    /// @param size counts the change that the row belongs to
+    ByteSlice encode(
+            @Nullable Object[] row, IntPredicate isWanted, ObjectNames names, RowTextSize size) {
+        List<Layout.Column> columns = columns();
         ByteWriter out = new ByteWriter();
-        ByteWriter part = new ByteWriter();
+        ByteWriter scratch = new ByteWriter();
         for (int i = 0; i < columns.size(); i++) {
             Object value = row[i];
-            if (value == null || (isOld && !columns.get(i).isKey())) {
+            if (value == null || !isWanted.test(i)) {
                 out.putVarInt(0);
                 continue;
             }
-            SqlType type = table.columns().get(i).type();
-            value = Check.present(LazyValue.resolve(value), "a long value is not NULL");
-            part.clear();
-            if (columns.get(i).storedAs() != null) {
-                ValueEncoding.encode(type, value, part);
-            } else {
-                part.putRaw(
-                        ByteSlice.utf8(
-                                TypeText.encode(
-                                        type, value, SessionFormat.DEFAULT.withNames(names))));
-            }
-            StatementMemory.need(4L * (out.length() + part.length()));
-            out.putVarInt(part.length() + 1);
-            out.putRaw(part.backingArray(), 0, part.length());
+            ByteSlice bytes = encodeValue(i, value, names, size, scratch);
+            CapturedChanges.count((long) out.length() + bytes.length());
+            out.putVarInt(bytes.length() + 1);
+            out.putRaw(bytes);
         }
         return out.intoSlice();
+    }
+
+    /// @param scratch may hold the result
+    private ByteSlice encodeValue(
+            int position, Object given, ObjectNames names, RowTextSize size, ByteWriter scratch) {
+        SqlType type = table.columns().get(position).type();
+        if (given instanceof LongValue stored && TextPieces.isPlain(type)) {
+            size.expectPlain(stored.length());
+            return stored.encoded();
+        }
+        Object value = Check.present(LazyValue.resolve(given), "a long value is not NULL");
+        if (columns().get(position).storedAs() == null) {
+            ByteSlice text =
+                    ByteSlice.utf8(
+                            TypeText.encode(type, value, SessionFormat.DEFAULT.withNames(names)));
+            size.expectText(value, text.length(), text.isAscii());
+            return text;
+        }
+        scratch.clear();
+        ValueEncoding.encode(type, value, scratch);
+        size.expect(type, value, scratch.length());
+        return ByteSlice.wrap(scratch.backingArray(), 0, scratch.length());
+    }
+
+    private List<Layout.Column> columns() {
+        return layout().tables().getFirst().columns();
     }
 }

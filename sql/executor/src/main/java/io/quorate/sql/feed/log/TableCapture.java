@@ -4,6 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.catalog.Publication.Action;
 import io.quorate.sql.type.ObjectNames;
+import io.quorate.sql.type.encoding.RowTextSize;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,14 +65,17 @@ public final class TableCapture {
 
     public void inserted(@Nullable Object[] row) {
         if (table.logs(Action.INSERT)) {
-            changes.add(table, new Entry.Insert(table.oid(), table.encode(row, false, names)));
+            changes.add(
+                    table,
+                    new Entry.Insert(
+                            table.oid(), table.encode(row, _ -> true, names, new RowTextSize())));
         }
     }
 
     public void deleted(@Nullable Object[] row) {
         table.requireIdentity(Action.DELETE);
         if (table.logs(Action.DELETE)) {
-            changes.add(table, new Entry.Delete(table.oid(), table.encode(row, true, names)));
+            changes.add(table, new Entry.Delete(table.oid(), identityOf(row)));
         }
     }
 
@@ -82,7 +87,7 @@ public final class TableCapture {
         if (freed.isEmpty()) {
             return;
         }
-        Waiting row = new Waiting(rowKey, freed, table.encode(oldRow, true, names));
+        Waiting row = new Waiting(rowKey, freed, identityOf(oldRow));
         if (waitingBytes > WAITING_BYTES_MAX) {
             changes.add(table, new Entry.Delete(table.oid(), row.oldRow()));
             return;
@@ -107,16 +112,29 @@ public final class TableCapture {
             return;
         }
         if (table.logs(Action.UPDATE)) {
-            ByteSlice old = table.encode(oldRow, true, names);
-            boolean keepsKey =
-                    !table.hasFullIdentity() && old.equals(table.encode(newRow, true, names));
-            changes.add(
-                    table,
-                    new Entry.Update(
-                            table.oid(),
-                            keepsKey ? null : old,
-                            table.encode(newRow, false, names)));
+            changes.add(table, updateOf(oldRow, newRow));
         }
+    }
+
+    /// Leaves out the long values that stay, unless the row's key changes. A row filter may then turn
+    /// the update into an insertion, which needs them. Under REPLICA IDENTITY FULL the old row has them.
+    private Entry updateOf(@Nullable Object[] oldRow, @Nullable Object[] newRow) {
+        RowTextSize size = new RowTextSize();
+        ByteSlice old = table.encodeIdentity(oldRow, names, size);
+        boolean keepsKey = !table.hasFullIdentity() && old.equals(identityOf(newRow));
+        BitSet kept =
+                (keepsKey || table.hasFullIdentity()) && changes.omitsKeptValues()
+                        ? table.keptValues(oldRow, newRow)
+                        : new BitSet(0);
+        return new Entry.Update(
+                table.oid(),
+                keepsKey ? null : old,
+                table.encode(newRow, position -> !kept.get(position), names, size),
+                kept);
+    }
+
+    private ByteSlice identityOf(@Nullable Object[] row) {
+        return table.encodeIdentity(row, names, new RowTextSize());
     }
 
     /// Whether it needs to be told of unique keys. Where deletions or insertions are not published, consumers keep no copy

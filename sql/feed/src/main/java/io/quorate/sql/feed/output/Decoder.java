@@ -1,6 +1,7 @@
 package io.quorate.sql.feed.output;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.PiecedBytes;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.catalog.Publication.Action;
@@ -12,6 +13,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.Types;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -55,9 +57,9 @@ public final class Decoder {
 
     /// @param lsn 0 for a description of a table or type, as in PostgreSQL
     /// @param isLast whether a consumer can confirm `lsn`: after a commit, or a message outside any transaction
-    public record Message(long lsn, long xid, ByteSlice data, boolean isLast) {
+    public record Message(long lsn, long xid, PiecedBytes data, boolean isLast) {
         public boolean isCommit() {
-            return data.get(0) == 'C';
+            return data.buffer().backingArray()[0] == 'C';
         }
     }
 
@@ -84,6 +86,16 @@ public final class Decoder {
     /// How far the log has been read.
     long fetchedUntil() {
         return reader.position();
+    }
+
+    /// Returns about how much memory the fetched transactions take.
+    long batchBytes() {
+        return reader.batchBytes();
+    }
+
+    /// Returns whether a message is decoded and not returned yet.
+    boolean hasReadyMessage() {
+        return !ready.isEmpty();
     }
 
     /// Whether [#fetch] is due.
@@ -139,14 +151,20 @@ public final class Decoder {
                 OutputTable table = publishing(insert.table(), Action.INSERT);
                 List<@Nullable ByteSlice> row = Entry.valuesOf(insert.row());
                 if (table != null && table.passes(Action.INSERT, row)) {
-                    send(transaction, List.of(table), Messages.row('I', table, null, row, format));
+                    send(
+                            transaction,
+                            List.of(table),
+                            Messages.row('I', table, null, row, new BitSet(0), format));
                 }
             }
             case Entry.Delete delete -> {
                 OutputTable table = publishing(delete.table(), Action.DELETE);
                 List<@Nullable ByteSlice> row = Entry.valuesOf(delete.oldRow());
                 if (table != null && table.passes(Action.DELETE, row)) {
-                    send(transaction, List.of(table), Messages.row('D', table, row, null, format));
+                    send(
+                            transaction,
+                            List.of(table),
+                            Messages.row('D', table, row, null, new BitSet(0), format));
                 }
             }
             case Entry.Message message -> logical(transaction, message);
@@ -176,7 +194,8 @@ public final class Decoder {
         }
     }
 
-    /// A row that enters or leaves the filter is inserted or deleted.
+    /// A row that enters or leaves the filter is inserted or deleted. A filter reads only the replica
+    /// identity, so such an update has an old row, with any values that its new row leaves out.
     private void update(LoggedTransaction transaction, Entry.Update update) {
         OutputTable table = publishing(update.table(), Action.UPDATE);
         if (table == null) {
@@ -185,6 +204,9 @@ public final class Decoder {
         ByteSlice old = update.oldRow();
         List<@Nullable ByteSlice> oldRow = old == null ? null : Entry.valuesOf(old);
         List<@Nullable ByteSlice> newRow = Entry.valuesOf(update.row());
+        if (oldRow != null) {
+            update.kept().stream().forEach(kept -> newRow.set(kept, oldRow.get(kept)));
+        }
         boolean passes = table.passes(Action.UPDATE, newRow);
         boolean passed = oldRow == null ? passes : table.passes(Action.UPDATE, oldRow);
         if (passed || passes) {
@@ -193,7 +215,12 @@ public final class Decoder {
                     transaction,
                     List.of(table),
                     Messages.row(
-                            kind, table, passed ? oldRow : null, passes ? newRow : null, format));
+                            kind,
+                            table,
+                            passed ? oldRow : null,
+                            passes ? newRow : null,
+                            kind == 'U' ? update.kept() : new BitSet(0),
+                            format));
         }
     }
 
@@ -203,7 +230,7 @@ public final class Decoder {
     }
 
     private void send(
-            LoggedTransaction transaction, List<OutputTable> concerned, ByteSlice change) {
+            LoggedTransaction transaction, List<OutputTable> concerned, PiecedBytes change) {
         long xid = xidOf(transaction);
         if (!hasBegun) {
             hasBegun = true;
@@ -212,7 +239,9 @@ public final class Decoder {
         }
         for (OutputTable table : concerned) {
             if (!table.description().equals(described.put(table.oid(), table.description()))) {
-                table.description().forEach(each -> ready.add(new Message(0, xid, each, false)));
+                table.description()
+                        .forEach(each ->
+                                ready.add(new Message(0, xid, PiecedBytes.of(each), false)));
             }
         }
         ready.add(new Message(transaction.changeLsn(), xid, change, false));

@@ -2,6 +2,7 @@ package io.quorate.sql.feed.output;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.PiecedBytes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.feed.log.Entry;
 import io.quorate.sql.feed.log.Layout;
@@ -10,31 +11,33 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.datetime.DateTimes;
+import io.quorate.sql.type.encoding.TextPieces;
 import io.quorate.sql.type.encoding.TypeBinary;
-import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.encoding.ValueEncoding;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The messages of PostgreSQL's logical replication protocol.
 final class Messages {
     private Messages() {}
 
-    static ByteSlice begin(LoggedTransaction transaction) {
+    static PiecedBytes begin(LoggedTransaction transaction) {
         ByteWriter out = start('B');
         out.putLong(transaction.commitLsn());
         out.putLong(DateTimes.fromWallMillis(transaction.commit().millis()));
         out.putInt((int) Types.xid(transaction.id().value()));
-        return out.intoSlice();
+        return new PiecedBytes(out);
     }
 
-    static ByteSlice commit(LoggedTransaction transaction) {
+    static PiecedBytes commit(LoggedTransaction transaction) {
         ByteWriter out = start('C');
         out.putByte(0);
         out.putLong(transaction.commitLsn());
         out.putLong(transaction.endLsn());
         out.putLong(DateTimes.fromWallMillis(transaction.commit().millis()));
-        return out.intoSlice();
+        return new PiecedBytes(out);
     }
 
     static ByteSlice type(int oid, Layout.TypeName name) {
@@ -63,71 +66,97 @@ final class Messages {
 
     /// Insert, Update or Delete.
     ///
+    /// @param unchanged the positions in `newRow` whose values are not sent
     /// @param format null for binary values
-    static ByteSlice row(
+    static PiecedBytes row(
             char kind,
             OutputTable table,
             @Nullable List<@Nullable ByteSlice> oldRow,
             @Nullable List<@Nullable ByteSlice> newRow,
+            BitSet unchanged,
             @Nullable SessionFormat format) {
         ByteWriter out = start(kind);
+        PiecedBytes message = new PiecedBytes(out);
         out.putInt((int) table.oid());
         if (oldRow != null) {
             out.putByte(table.hasFullIdentity() ? 'O' : 'K');
-            tuple(table.columns(), oldRow, format, out);
+            tuple(table.columns(), oldRow, new BitSet(0), format, message);
         }
         if (newRow != null) {
             out.putByte('N');
-            tuple(table.columns(), newRow, format, out);
+            tuple(table.columns(), newRow, unchanged, format, message);
         }
-        return out.intoSlice();
+        return message;
     }
 
     private static void tuple(
             List<Layout.Column> columns,
             List<@Nullable ByteSlice> row,
+            BitSet unchanged,
             @Nullable SessionFormat format,
-            ByteWriter out) {
+            PiecedBytes message) {
+        ByteWriter out = message.buffer();
         out.putShort(columns.size());
         for (Layout.Column column : columns) {
             ByteSlice value = row.get(column.source());
             SqlType type = column.storedAs();
-            if (value == null) {
+            if (unchanged.get(column.source())) {
+                out.putByte('u');
+            } else if (value == null) {
                 out.putByte('n');
-                continue;
-            }
-            out.putByte(type != null && format == null ? 'b' : 't');
-            int lengthAt = out.length();
-            out.putInt(0);
-            if (type == null) {
-                out.putRaw(value);
-            } else if (format == null) {
-                TypeBinary.encode(type, ValueEncoding.decode(type, value), out);
             } else {
-                out.putRaw(
-                        ByteSlice.utf8(
-                                TypeText.encode(type, ValueEncoding.decode(type, value), format)));
+                out.putByte(type != null && format == null ? 'b' : 't');
+                field(value.length(), sink -> print(type, value, format, sink), message);
             }
-            out.setInt(lengthAt, out.length() - lengthAt - Integer.BYTES);
         }
     }
 
-    static ByteSlice truncate(Entry.Truncate truncate, List<OutputTable> tables) {
+    /// Appends a value behind its length.
+    private static void field(int loggedBytes, PiecedBytes.Printer printer, PiecedBytes message) {
+        ByteWriter out = message.buffer();
+        int lengthAt = out.length();
+        out.putInt(0);
+        if (message.hasRoomFor(loggedBytes)) {
+            printer.printTo(out::putRaw);
+            out.setInt(lengthAt, out.length() - lengthAt - Integer.BYTES);
+        } else {
+            out.setInt(lengthAt, message.defer(printer));
+        }
+    }
+
+    private static void print(
+            @Nullable SqlType type,
+            ByteSlice logged,
+            @Nullable SessionFormat format,
+            Consumer<ByteSlice> sink) {
+        if (type == null
+                || (format == null ? TextPieces.isPlain(type) : TextPieces.isStoredAsText(type))) {
+            sink.accept(logged);
+        } else if (format == null) {
+            ByteWriter binary = new ByteWriter();
+            TypeBinary.encode(type, ValueEncoding.decode(type, logged), binary);
+            sink.accept(binary.intoSlice());
+        } else {
+            TextPieces.print(type, ValueEncoding.decode(type, logged), format, sink);
+        }
+    }
+
+    static PiecedBytes truncate(Entry.Truncate truncate, List<OutputTable> tables) {
         ByteWriter out = start('T');
         out.putInt(tables.size());
         out.putByte((truncate.cascades() ? 1 : 0) | (truncate.restartsIdentity() ? 2 : 0));
         tables.forEach(table -> out.putInt((int) table.oid()));
-        return out.intoSlice();
+        return new PiecedBytes(out);
     }
 
-    static ByteSlice logical(Entry.Message message, long lsn) {
+    static PiecedBytes logical(Entry.Message message, long lsn) {
         ByteWriter out = start('M');
         out.putBoolean(message.isTransactional());
         out.putLong(lsn);
         string(message.prefix(), out);
-        out.putInt(message.content().length());
-        out.putRaw(message.content());
-        return out.intoSlice();
+        PiecedBytes whole = new PiecedBytes(out);
+        field(message.content().length(), sink -> sink.accept(message.content()), whole);
+        return whole;
     }
 
     private static ByteWriter start(char kind) {

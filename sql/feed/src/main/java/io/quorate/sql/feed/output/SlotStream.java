@@ -2,10 +2,12 @@ package io.quorate.sql.feed.output;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.PiecedBytes;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.feed.slot.SlotStatistics;
@@ -85,7 +87,12 @@ public final class SlotStream implements ChangeStream {
     }
 
     @Override
-    public @Nullable ByteSlice next() {
+    public @Nullable PiecedBytes next() {
+        // The stream is one request, which would otherwise be charged for its largest row to its
+        // end.
+        if (!decoder.hasReadyMessage()) {
+            StatementMemory.releaseBeyond(decoder.batchBytes());
+        }
         returnedUntil = decoder.position();
         long now = env.clock().nanos();
         tendSlot(now);
@@ -145,7 +152,7 @@ public final class SlotStream implements ChangeStream {
         return decoder.isDrained() ? Math.max(0, pollNanos - env.clock().nanos()) : 0;
     }
 
-    private ByteSlice data(Decoder.Message message) {
+    private PiecedBytes data(Decoder.Message message) {
         hasSentSinceKeepalive = true;
         hasUnsavedStatistics = true;
         unsavedBytes += message.data().length();
@@ -153,17 +160,18 @@ public final class SlotStream implements ChangeStream {
             unsavedTransactions++;
             sentTransactions.increment();
         }
-        ByteWriter out = new ByteWriter(message.data().length() + 1 + 3 * Long.BYTES);
+        ByteWriter out = new ByteWriter(message.data().buffer().length() + 1 + 3 * Long.BYTES);
         out.putByte('w');
         out.putLong(message.lsn());
         // Consumers take the end of the log for a position that they have received.
         out.putLong(message.lsn());
         out.putLong(DateTimes.fromWallMillis(env.clock().wallMillis()));
-        out.putRaw(message.data());
-        return out.intoSlice();
+        PiecedBytes data = new PiecedBytes(out);
+        data.append(message.data());
+        return data;
     }
 
-    private ByteSlice keepalive(boolean asksForReply, long now) {
+    private PiecedBytes keepalive(boolean asksForReply, long now) {
         if (asksForReply) {
             // The time in which nobody read the consumer's messages does not count against it.
             hasAskedForReply = true;
@@ -172,7 +180,7 @@ public final class SlotStream implements ChangeStream {
         isKeepaliveDue = false;
         hasSentSinceKeepalive = false;
         keepaliveNanos = now;
-        return keepaliveAt(decoder.position(), asksForReply);
+        return PiecedBytes.of(keepaliveAt(decoder.position(), asksForReply));
     }
 
     @Override

@@ -24,7 +24,7 @@ final class ByteaText {
             if (b == '\\') {
                 text.append("\\\\");
             } else if (b < 0x20 || b > 0x7e) {
-                text.append(String.format("\\%03o", b));
+                text.append('\\').append(b >> 6).append(b >> 3 & 7).append(b & 7);
             } else {
                 text.append((char) b);
             }
@@ -42,7 +42,7 @@ final class ByteaText {
         int i = from;
         while (i < text.length()) {
             char c = text.charAt(i);
-            if (c == ' ' || c == '\n' || c == '\t' || c == '\r') {
+            if (isBlank(c)) {
                 i++;
                 continue;
             }
@@ -56,6 +56,28 @@ final class ByteaText {
         return bytes.toSlice();
     }
 
+    /// Returns the length of a beginning of a text that can be parsed without what follows.
+    ///
+    /// @param text UTF-8 that begins between two bytes of the value, after any `\x`
+    static int parsableLength(ByteSlice text, boolean hex) {
+        int length = 0;
+        for (int at = 0; at < text.length() - 1; ) {
+            int next = text.get(at);
+            // A character's later bytes stay with its first.
+            length = (next & 0xc0) == 0x80 ? length : at;
+            if (hex) {
+                at += isBlank(next) ? 1 : 2;
+            } else {
+                at += next != '\\' ? 1 : text.get(at + 1) == '\\' ? 2 : 4;
+            }
+        }
+        return length;
+    }
+
+    private static boolean isBlank(int c) {
+        return c == ' ' || c == '\n' || c == '\t' || c == '\r';
+    }
+
     private static int digit(String text, int index) {
         int value = Character.digit(text.charAt(index), 16);
         if (value < 0 || text.charAt(index) > 'f') {
@@ -65,7 +87,7 @@ final class ByteaText {
         return value;
     }
 
-    private static ByteSlice parseEscaped(String text) {
+    static ByteSlice parseEscaped(String text) {
         byte[] raw = text.getBytes(StandardCharsets.UTF_8);
         ByteWriter bytes = new ByteWriter(raw.length);
         int i = 0;

@@ -120,7 +120,7 @@ class SubscriptionTest {
         run(
                 source,
                 "INSERT INTO plain (k, big) VALUES (-7, repeat('x', %d))"
-                        .formatted(Runtime.getRuntime().maxMemory() / 16),
+                        .formatted(Runtime.getRuntime().maxMemory() / 6),
                 "DELETE FROM plain WHERE k < 9");
         await(target, "error_code = '54000'");
         run(

@@ -295,7 +295,7 @@ final class ChangeFeedRun {
         long reached = 0;
         long reported = 0;
         while (reached < until) {
-            ByteSlice data = stream.next();
+            ByteSlice data = SimPublisher.nextOf(stream);
             if (data == null) {
                 env.tasks().sleepNanos(stream.pauseNanos());
                 continue;
@@ -355,6 +355,10 @@ final class ChangeFeedRun {
         for (Message change : changes) {
             Map<String, String> rows =
                     copy.computeIfAbsent(change.tables().getFirst(), _ -> new TreeMap<>());
+            String value = change.row().get("v");
+            if (change.kind() == 'U' && PgOutputReader.UNCHANGED.equals(value)) {
+                value = rows.get(change.key().get("k"));
+            }
             if (change.kind() == 'T') {
                 change.tables().forEach(table -> copy.put(table, new TreeMap<>()));
             } else if (change.kind() != 'I') {
@@ -363,7 +367,7 @@ final class ChangeFeedRun {
                         .isNotNull();
             }
             if (!change.row().isEmpty()) {
-                assertThat(rows.put(change.row().get("k"), change.row().get("v")))
+                assertThat(rows.put(change.row().get("k"), value))
                         .as("a row in the way of %s", change.text())
                         .isNull();
             }

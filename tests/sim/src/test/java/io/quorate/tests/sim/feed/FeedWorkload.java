@@ -62,12 +62,14 @@ final class FeedWorkload {
     /// @param kind below [#KINDS]
     void change(int kind, SqlConversation sql, SimRandom random) {
         int from = random.nextInt(60);
-        // The long ones fill several chunks.
+        // The long ones fill several chunks, or lie on either side of the threshold of long values.
         String rows =
                 "SELECT n AS k, repeat('%c', %d) AS v FROM generate_series(%d, %d) n"
                         .formatted(
                                 (char) ('a' + random.nextInt(26)),
-                                random.chance(0.25) ? 7_000 : 5,
+                                random.chance(0.25)
+                                        ? random.chance(0.3) ? 16_380 + random.nextInt(8) : 7_000
+                                        : 5,
                                 from,
                                 from + random.nextInt(25));
         String into =
@@ -75,7 +77,7 @@ final class FeedWorkload {
         String upsert = into.formatted("note");
         switch (kind) {
             case 0 -> sql.execute(upsert);
-            case 1 -> sql.execute("UPDATE note SET k = k + 1");
+            case 1 -> sql.execute("UPDATE note SET k = k + " + (random.chance(0.3) ? 0 : 1));
             case 2 ->
                     sql.pipeline(
                             List.of(

@@ -388,7 +388,7 @@ class ReplicationSlotsTest {
             changes.run();
             StringBuilder kinds = new StringBuilder();
             while (kinds.indexOf(end) < 0) {
-                ByteSlice data = stream.next();
+                ByteSlice data = SimPublisher.nextOf(stream);
                 if (data == null) {
                     world.env().tasks().sleepNanos(stream.pauseNanos());
                 } else if (data.get(0) == 'w') {

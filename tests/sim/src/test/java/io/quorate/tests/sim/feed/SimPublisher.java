@@ -2,6 +2,7 @@ package io.quorate.tests.sim.feed;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.PiecedBytes;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
@@ -15,9 +16,11 @@ import io.quorate.sql.internal.replication.ReplicationSession;
 import io.quorate.sql.type.numeric.UnsignedText;
 import io.quorate.tests.sim.schema.Gateways;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -106,19 +109,24 @@ final class SimPublisher implements Publisher {
                         .formatted(slot, UnsignedText.formatLsn(from), publications);
         stream = call(() -> session.runCommand(command).stream());
         return new Changes() {
+            private final Queue<ByteSlice> pieces = new ArrayDeque<>();
             private long position = from;
             private long heardNanos = env.clock().nanos();
 
             @Override
             public ByteSlice poll() {
-                for (ByteSlice data = call(stream::next); data != null; data = call(stream::next)) {
+                while (pieces.isEmpty()) {
+                    ByteSlice data = call(() -> nextOf(stream));
+                    if (data == null) {
+                        return null;
+                    }
                     heardNanos = env.clock().nanos();
                     position = data.getLong(1);
                     if (data.get(0) == 'w') {
-                        return data.slice(1 + 3 * Long.BYTES);
+                        cut(data.slice(1 + 3 * Long.BYTES), pieces);
                     }
                 }
-                return null;
+                return pieces.remove();
             }
 
             @Override
@@ -145,6 +153,26 @@ final class SimPublisher implements Publisher {
                                         .array()));
             }
         };
+    }
+
+    /// Returns the whole next message of a stream; null if there is none at the moment.
+    static ByteSlice nextOf(ChangeStream stream) {
+        PiecedBytes next = stream.next();
+        return next == null ? null : next.toSlice();
+    }
+
+    /// Passes some messages on in pieces of any size, as a connection does with the large ones.
+    private void cut(ByteSlice message, Queue<ByteSlice> pieces) {
+        if (env.random().nextInt(8) > 0) {
+            pieces.add(message);
+            return;
+        }
+        for (int from = 0, to; from < message.length(); from = to) {
+            to = from + 1 + env.random().nextInt(message.length() - from);
+            pieces.add(
+                    ByteSlice.of(to < message.length() ? PIECE : LAST_PIECE)
+                            .concat(message.slice(from, to)));
+        }
     }
 
     private <T> T call(Supplier<T> request) {

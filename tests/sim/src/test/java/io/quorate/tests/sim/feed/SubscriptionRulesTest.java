@@ -3,10 +3,12 @@ package io.quorate.tests.sim.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
+import io.quorate.sql.feed.PgOutputReader;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.schema.Gateways;
@@ -64,6 +66,80 @@ class SubscriptionRulesTest {
             assertThat(text(target, "SELECT state || subskiplsn" + STATUS + ", pg_subscription"))
                     .isEqualTo("streaming0/0");
         });
+    }
+
+    @Test
+    void aKeptLongValueIsSentOnlyWhereTheSubscriberNeedsIt() {
+        run(() -> {
+            String tables =
+                    """
+                    CREATE TABLE plain (k int PRIMARY KEY, n int, v text); \
+                    CREATE TABLE filtered (k int PRIMARY KEY, n int, v text); \
+                    CREATE TABLE whole (k int, n int, v text); \
+                    ALTER TABLE whole REPLICA IDENTITY FULL; \
+                    CREATE TABLE named (k int PRIMARY KEY, n int, v text NOT NULL UNIQUE); \
+                    ALTER TABLE named REPLICA IDENTITY USING INDEX named_v_key; \
+                    CREATE TABLE parted (k int PRIMARY KEY, n int, v text) PARTITION BY RANGE (k); \
+                    CREATE TABLE low PARTITION OF parted FOR VALUES FROM (0) TO (3); \
+                    CREATE TABLE high PARTITION OF parted DEFAULT\
+                    """;
+            FeedWorkload.script(source, tables);
+            FeedWorkload.script(target, tables);
+            FeedWorkload.script(
+                    source,
+                    "ALTER PUBLICATION p SET TABLE plain, filtered WHERE (k > 2), whole WHERE (n > 0), named, parted"
+                            + "; SELECT pg_create_logical_replication_slot('watch', 'pgoutput')");
+            target.execute(SUBSCRIBE);
+            awaitApplied(source, target);
+            List<String> names = List.of("plain", "filtered", "whole", "named", "parted");
+            for (String table : names) {
+                source.execute(
+                        "INSERT INTO %s SELECT k, 0, repeat(md5(k::text), 600) FROM generate_series(1, 2) k"
+                                .formatted(table));
+            }
+            assertThat(sentChanges()).hasSize(6);
+
+            names.forEach(table -> source.execute("UPDATE " + table + " SET n = 1 WHERE k = 1"));
+            source.execute("UPDATE whole SET n = 2, v = v || '' WHERE k = 1");
+            assertThat(sentChanges())
+                    .containsExactly(
+                            "U plain N[1, 1, UNCHANGED]",
+                            "I whole N[1, 1, long]",
+                            "U named N[1, 1, long]",
+                            "U low N[1, 1, UNCHANGED]",
+                            "U whole O[1, 1, long] N[1, 2, UNCHANGED]");
+
+            // Rows exchange their keys, enter a filter and change their partition.
+            for (String table : names) {
+                FeedWorkload.script(
+                        source,
+                        "UPDATE %s SET k = 3 - k; UPDATE %1$s SET k = k + 2; UPDATE %1$s SET n = n + 1"
+                                .formatted(table));
+            }
+            awaitApplied(source, target);
+            for (String table : names) {
+                String rows =
+                        "SELECT string_agg((k, n, md5(v))::text, '' ORDER BY k) FROM " + table;
+                assertThat(text(target, rows))
+                        .as(table)
+                        .contains("(4,")
+                        .isEqualTo(text(source, rows));
+                target.execute("ADMIN CHECK TABLE " + table);
+            }
+        });
+    }
+
+    /// Returns the changes of rows since the last call, without the texts of long values.
+    private List<String> sentChanges() {
+        PgOutputReader reader = new PgOutputReader();
+        return source
+                .execute(
+                        "SELECT data FROM pg_logical_slot_get_binary_changes('watch', NULL, NULL, 'proto_version', '1', 'publication_names', 'p')")
+                .stream()
+                .map(row -> reader.read(((ByteSlice) row[0]).asByteBuffer()))
+                .filter(message -> "IUD".indexOf(message.kind()) >= 0)
+                .map(message -> message.text().replaceAll("[0-9a-f]{19200}", "long"))
+                .toList();
     }
 
     @Test
