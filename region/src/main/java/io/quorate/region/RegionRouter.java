@@ -36,13 +36,13 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.codec.CommitNotice;
-import io.quorate.region.internal.AttachedKeys;
 import io.quorate.region.internal.KnownRoutes;
 import io.quorate.region.internal.LargeReplies;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.region.internal.RegionCaller;
 import io.quorate.region.internal.RegionTask;
+import io.quorate.region.internal.SizeLimits;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionFinder;
 import io.quorate.region.route.RegionServices;
@@ -329,7 +329,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
 
     @Override
     public void splitAhead(ByteSlice at) {
-        ByteSlice key = AttachedKeys.ownerOf(at);
+        ByteSlice key = SizeLimits.boundaryOf(at);
         if (preSplitter != null) {
             RegionLeaders leaders = new RegionLeaders(env, this);
             try {

@@ -37,6 +37,7 @@ import io.quorate.region.command.StoreLocksCommand;
 import io.quorate.region.command.TransactionFiles;
 import io.quorate.region.command.VersionFiles;
 import io.quorate.region.command.WriteCommand;
+import io.quorate.region.internal.SizeLimits;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.LoggedWrites;
@@ -70,9 +71,6 @@ import org.slf4j.LoggerFactory;
 final class WritePipeline {
     private static final Logger log = LoggerFactory.getLogger(WritePipeline.class);
     private static final int LOCKS_PER_ENTRY = 2_048;
-
-    /// An entry that no message can carry would block the region's log for good.
-    private static final int ENTRY_BYTES_MAX = Network.PAYLOAD_BYTES_MAX - (2 << 20);
 
     /// Longer than it takes to cut a region, or to change its leader.
     private static final long SHUT_NANOS = 3_000_000_000L;
@@ -283,7 +281,8 @@ final class WritePipeline {
 
     static ByteSlice encode(RegionEntry entry) {
         ByteSlice bytes = entry.encode();
-        if (bytes.length() > ENTRY_BYTES_MAX) {
+        // An entry that no message can carry would block the region's log for good.
+        if (bytes.length() > SizeLimits.LOG_ENTRY_BYTES_MAX) {
             throw new QuorateException(ErrorCode.PROGRAM_LIMIT_EXCEEDED, Network.OVERSIZED)
                     .withHint("Use shorter keys.");
         }

@@ -2,7 +2,7 @@ package io.quorate.region.split;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyGroups;
-import io.quorate.region.internal.AttachedKeys;
+import io.quorate.region.internal.SizeLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts ascending keys into parts of a size. It cuts inside a [group][KeyGroups] only if that alone fills a part, so no
@@ -20,7 +20,7 @@ final class Cutter {
         this.partBytes = partBytes;
     }
 
-    /// The greatest key so far; null before the first.
+    /// The boundary of the greatest key so far; null before the first.
     @Nullable ByteSlice last() {
         return last;
     }
@@ -30,10 +30,10 @@ final class Cutter {
         return bytes;
     }
 
-    /// Counts the bytes of a key, which may be the last one again or be attached to it. Returns where
-    /// to cut before the key, or null.
+    /// Counts the bytes of a key. Returns where to cut before it, or null. Keys with the same
+    /// [boundary][SizeLimits#boundaryOf] count as one.
     @Nullable ByteSlice add(ByteSlice added, long keyBytes) {
-        ByteSlice key = AttachedKeys.ownerOf(added);
+        ByteSlice key = SizeLimits.boundaryOf(added);
         ByteSlice previous = last;
         ByteSlice cut = null;
         if (!key.equals(previous)) {

@@ -94,10 +94,9 @@ public final class PreSplitter {
                 ByteSlice highest = load.last();
                 if (mutation.kind() == LockKind.PUT
                         && (highest == null || key.compareTo(highest) > 0)) {
-                    // A copy: the key may be a view of a transaction's whole buffer.
                     ByteSlice cut =
                             load.add(
-                                    ByteSlice.wrap(key.toByteArray()),
+                                    key,
                                     (long) key.length()
                                             + mutation.value().length()
                                             + VERSION_BYTES);

@@ -18,6 +18,7 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.SizeLimits;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -87,7 +88,18 @@ public final class RegionAdmin {
                                 : entryOf(each, key, session));
             }
         }
+        splits.all().forEach(RegionAdmin::checkLength);
         splits.all().forEach(this::splitAt);
+    }
+
+    private static void checkLength(ByteSlice boundary) {
+        if (boundary.length() > SizeLimits.BOUNDARY_BYTES_MAX) {
+            throw new QuorateException(
+                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                            "split key size %d exceeds maximum %d"
+                                    .formatted(boundary.length(), SizeLimits.BOUNDARY_BYTES_MAX))
+                    .withHint("Split at a prefix of the value.");
+        }
     }
 
     /// ALTER INDEX … SPLIT AT. An index of a partitioned table stands for its copies.

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.internal.SizeLimits;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
@@ -32,8 +33,7 @@ final class SplitPoints {
         try (Transaction.RowCursor cursor = transaction.statement().scan(range, false, 0)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                 Cancellation.step();
-                // A copy does not keep the row's page alive.
-                last = ByteSlice.wrap(row.key().toByteArray());
+                last = SizeLimits.boundaryOf(row.key());
                 long slot = random.nextLong(++seen);
                 if (sample.size() < count) {
                     sample.add(last);

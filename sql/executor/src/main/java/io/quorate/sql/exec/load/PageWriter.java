@@ -156,8 +156,7 @@ public final class PageWriter implements KeySink {
     private void splitAt(ByteSlice key, List<Sent> earlier, Promise<Boolean> done) {
         try {
             earlier.forEach(each -> Cancellation.await(each.end()));
-            // A copy: descriptors would keep the whole page in memory.
-            loader.splitAhead(ByteSlice.wrap(key.toByteArray()));
+            loader.splitAhead(key);
         } finally {
             done.complete(true);
         }
