@@ -170,7 +170,7 @@ final class TransactionEnd {
         WriteSet written = WriteSet.of(buffer, locks);
         ByteSlice held = locks.primary();
         ByteSlice primary =
-                held != null ? held : receipt != null ? receipt.key() : written.keys().getFirst();
+                held != null ? held : receipt != null ? receipt.key() : written.primary();
         if (receipt != null) {
             written = written.withReceipt(receipt.key(), receipt.value());
         }

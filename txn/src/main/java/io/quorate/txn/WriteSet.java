@@ -5,6 +5,7 @@ import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.internal.SizeLimits;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
@@ -12,6 +13,7 @@ import io.quorate.txn.call.ListView;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +61,15 @@ record WriteSet(List<ByteSlice> keys, List<Mutation> mutations, BitSet newKeys) 
             kept.add(mutation);
         }
         return new WriteSet(keptKeys, kept, newKeys);
+    }
+
+    /// Chooses the primary key of a transaction without locks. Every lock stores that key, so a long
+    /// first key gives way to the shortest.
+    ByteSlice primary() {
+        ByteSlice first = keys.getFirst();
+        return first.length() <= SizeLimits.BOUNDARY_BYTES_MAX
+                ? first
+                : Collections.min(keys, Comparator.comparingInt(ByteSlice::length));
     }
 
     /// The same with a receipt in the mutation of a key that is only locked.

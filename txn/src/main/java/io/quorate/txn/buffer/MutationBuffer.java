@@ -9,6 +9,7 @@ import io.quorate.common.memory.MemoryClaim;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.internal.AttachedKeys;
+import io.quorate.region.internal.SizeLimits;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.WriteMemory;
@@ -27,10 +28,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A mark is a position in that log. Keys stay in memory; the values of a large transaction spill to a file.
 public final class MutationBuffer {
-    /// A key with its value. Regions copy them whole, through their logs and to each other, and nothing else gets
-    /// through meanwhile.
-    private static final int ENTRY_BYTES_MAX = 16 << 20;
-
     /// What a write takes besides its key and value: here, for the error if the row exists, for its lock,
     /// and among the keys to be committed. About 50 bytes, and as many and the key again for a lock.
     private static final int MEMORY_BYTES = 120;
@@ -110,12 +107,10 @@ public final class MutationBuffer {
             Timestamp floor,
             boolean isNew) {
         long newBytes = sizeOf(key, value);
-        if (newBytes > ENTRY_BYTES_MAX) {
-            throw new QuorateException(
-                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
-                            "a row of " + newBytes + " bytes is too large")
-                    .withDetail("A row has at most " + ENTRY_BYTES_MAX + " bytes.")
-                    .withHint("Store it in parts, or outside of the database.");
+        if (value == null) {
+            SizeLimits.checkKey(newBytes);
+        } else {
+            SizeLimits.checkRow(newBytes);
         }
         if (bytes + newBytes > memory.transactionBytesMax()) {
             throw new QuorateException(
@@ -164,6 +159,7 @@ public final class MutationBuffer {
     /// Counts a key that is about to be locked; throws as [#put]. The charge of a write includes its lock, so the
     /// transaction holds the larger of the two sums.
     public void countLock(ByteSlice key) {
+        SizeLimits.checkKey(key.length());
         long sum = lockBytes + MEMORY_BYTES + key.length();
         reserve(sum);
         lockBytes = sum;

@@ -76,7 +76,13 @@ public final class RegionCalls {
 
     /// Runs tasks on several regions at once, with one first call to each node. See [RegionCaller#callAll].
     public <T> List<T> callAll(String name, List<? extends RegionTask<T>> tasks) {
-        return caller.callAll(env, name, Fanout.WIDTH, TIMEOUT_NANOS, tasks);
+        long bytesMax = 0;
+        if (tasks.size() > 1) {
+            for (RegionTask<T> task : tasks) {
+                bytesMax = Math.max(bytesMax, task.bytes());
+            }
+        }
+        return caller.callAll(env, name, Fanout.widthFor(bytesMax), TIMEOUT_NANOS, tasks);
     }
 
     /// See [RegionCaller#sendCommitNotices].
@@ -151,7 +157,11 @@ public final class RegionCalls {
             Check.that(
                     at == 0 || next.compareTo(last) >= 0, "items come in the order of their keys");
             boolean isElsewhere = region == null || !region.contains(next);
-            if (isElsewhere || bytes > limit.bytes() || at - begin >= limit.keys()) {
+            int itemBytes = size.bytes(item);
+            // An oversized item travels alone, so that its request fits a log entry.
+            boolean isFull =
+                    Math.max(bytes, itemBytes) > limit.bytes() || at - begin >= limit.keys();
+            if (isElsewhere || isFull) {
                 if (at > begin) {
                     batches.add(items.subList(begin, at));
                 }
@@ -161,7 +171,7 @@ public final class RegionCalls {
             if (isElsewhere) {
                 region = client.regionOf(next).range();
             }
-            bytes += size.bytes(item);
+            bytes += itemBytes;
             last = next;
             Cancellation.step();
         }

@@ -23,6 +23,7 @@ import io.quorate.region.internal.RegionTask;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.call.BatchLimit;
+import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.commit.CommitMachine.Step;
 import io.quorate.txn.internal.AgeLimit;
@@ -331,7 +332,10 @@ final class CommitDriver {
                         hasPrimary(batch)
                                 ? prewritePage(batch)
                                 : forSecondaries(() -> prewritePage(batch))));
-        return Parallel.all(env, "prewrite", plan.batchLimit().parallel(), work);
+        // The log entry of a prewrite has each key twice.
+        long keyBytesMax = plan.keys().stream().mapToLong(ByteSlice::length).max().orElse(0);
+        int width = Fanout.widthFor(2 * keyBytesMax + plan.primary().length());
+        return Parallel.all(env, "prewrite", Math.min(width, plan.batchLimit().parallel()), work);
     }
 
     private PrewriteResult prewritePage(List<Mutation> view) {

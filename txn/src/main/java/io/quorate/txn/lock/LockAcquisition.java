@@ -2,6 +2,7 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Parallel;
 import io.quorate.common.env.Trace;
 import io.quorate.common.internal.Backoff;
 import io.quorate.region.api.HeldLock;
@@ -196,7 +197,7 @@ final class LockAcquisition {
         }
         List<Supplier<SendResult>> requests = new ArrayList<>();
         parts.forEach(part -> requests.add(() -> withinBudget(ask(part))));
-        List<SendResult> results = Fanout.all(calls.env(), "lock", requests);
+        List<SendResult> results = Parallel.all(calls.env(), "lock", widthOf(parts), requests);
         // What was locked is noted before any failure is thrown.
         for (int i = 0; i < parts.size(); i++) {
             note(parts.get(i), results.get(i));
@@ -256,6 +257,16 @@ final class LockAcquisition {
                 retry(part.of(0, position));
             }
         }
+    }
+
+    /// Returns how many parts to send at once. A large part has one key, or a long primary key.
+    private int widthOf(List<Part> parts) {
+        long bytesMax = 0;
+        for (Part part : parts) {
+            long keyBytes = part.keys().getFirst().length();
+            bytesMax = Math.max(bytesMax, keyBytes + primaryFor(part).length());
+        }
+        return Fanout.widthFor(bytesMax);
     }
 
     private List<Part> nextParts() {

@@ -8,6 +8,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.internal.SizeLimits;
 import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
@@ -52,6 +53,16 @@ class MutationBufferTest {
         assertThat(buffer.isEmpty()).isTrue();
         buffer.put(key, large.slice(1), null, Timestamp.ZERO);
         assertThat(buffer.isEmpty()).isFalse();
+    }
+
+    @Test
+    void deletesAKeyThatIsLongerThanARow() {
+        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30), null);
+        ByteSlice key = ByteSlice.wrap(new byte[SizeLimits.REMOVABLE_KEY_BYTES_MAX + 1]);
+        assertThatThrownBy(() -> buffer.put(key, null, null, Timestamp.ZERO))
+                .hasMessageContaining("too large");
+        buffer.put(key.slice(1), null, null, Timestamp.ZERO);
+        assertThat(buffer.has(key.slice(1))).isTrue();
     }
 
     @Test
