@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// What lies between the machines: how well each link works, and which are cut. Nodes reach it
 /// through their [Network].
@@ -156,6 +157,10 @@ public final class SimNetwork {
             return;
         }
         Q received = overTheWire(from, to, service.requests(), request);
+        if (received == null) {
+            call.notSent(Network.OVERSIZED);
+            return;
+        }
         long sendNanos = sendNanos(from, to, call.priority(), service.requests(), request);
         later(from, to, sendNanos, () -> deliverRequest(to, service, received, call));
     }
@@ -179,6 +184,10 @@ public final class SimNetwork {
         NodeId to = call.caller().node();
         if (!lost(from, to)) {
             R received = overTheWire(from, to, service.replies(), reply);
+            if (received == null) {
+                later(from, to, () -> call.noAnswer(Network.OVERSIZED));
+                return;
+            }
             later(
                     from,
                     to,
@@ -198,6 +207,9 @@ public final class SimNetwork {
             return;
         }
         M received = overTheWire(from, to, topic.messages(), message);
+        if (received == null) {
+            return;
+        }
         long sendNanos = sendNanos(from, to, Priority.current(), topic.messages(), message);
         later(from, to, sendNanos, () -> deliverMessage(sender, to, topic, received));
         if (!from.equals(to) && random.chance(qualityOf(from, to).duplicateProbability())) {
@@ -278,12 +290,16 @@ public final class SimNetwork {
         return qualities.isEmpty() ? quality : qualities.getOrDefault(new Link(from, to), quality);
     }
 
-    private <T> T overTheWire(NodeId from, NodeId to, Codec<T> codec, T value) {
+    /// Returns the value as its receiver decodes it; null if it is too large for a message.
+    private <T> @Nullable T overTheWire(NodeId from, NodeId to, Codec<T> codec, T value) {
         if (!codecs || from.equals(to)) {
             return value;
         }
         ByteWriter out = new ByteWriter();
         codec.write(value, out);
+        if (out.length() > Network.PAYLOAD_BYTES_MAX) {
+            return null;
+        }
         ByteSlice bytes = out.toSlice();
         trace.add(Kind.BYTES, scheduler.nowNanos(), "", bytes.length(), bytes.hashCode());
         ByteReader in = new ByteReader(bytes);
