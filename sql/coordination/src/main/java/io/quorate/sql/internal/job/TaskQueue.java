@@ -5,6 +5,7 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
+import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
@@ -40,6 +41,9 @@ public final class TaskQueue {
     private static final long RETRY_NANOS = 200_000_000L;
     private static final int ATTEMPTS_MAX = 10;
 
+    /// A task is given up once this many nodes have died under it, because it may be the cause.
+    private static final int DEATHS_MAX = 2;
+
     /// What failures of nodes and regions cause.
     private static final Set<ErrorCode> TRANSIENT =
             Set.of(
@@ -64,16 +68,31 @@ public final class TaskQueue {
     }
 
     /// @param place gives the preferred node; asked again for each attempt
+    /// @param deaths how many of its failures were a [Result.Died]
     private record Pending(
             String type,
             Supplier<NodeId> place,
             Supplier<ByteSlice> input,
             Callback<ByteSlice> callback,
-            int failures) {}
+            int failures,
+            int deaths) {}
 
     private record Placed(Pending task, long sinceNanos) {}
 
-    private record Ended(Worker worker, long id, Pending task, TaskReply reply) {}
+    private record Ended(Worker worker, long id, Pending task, Result result) {}
+
+    /// How one attempt of a task has ended.
+    private sealed interface Result {
+        record Done(int width, ByteSlice output) implements Result {}
+
+        record Failed(QuorateException error) implements Result {}
+
+        /// The node was silent, or did not take the task.
+        record Lost() implements Result {}
+
+        /// The node got the task, and then refused connections or no longer knew the task.
+        record Died() implements Result {}
+    }
 
     private static final class Worker {
         private final NodeId node;
@@ -108,6 +127,7 @@ public final class TaskQueue {
                         () -> Codecs.encode(type.inputs(), input.get()),
                         (node, output) ->
                                 callback.done(node, Codecs.decode(type.outputs(), output)),
+                        0,
                         0);
         enqueue(task, false);
     }
@@ -215,42 +235,58 @@ public final class TaskQueue {
     }
 
     private void attempt(Worker worker, Pending task, TaskRequest.Start start) {
-        TaskReply reply = new TaskReply.Unknown();
+        Result result = new Result.Lost();
         try {
             if (task.failures() > 0) {
                 Cancellation.sleep(env, RETRY_NANOS * task.failures());
             }
-            reply = poll(worker, start);
+            result = poll(worker, start);
         } finally {
-            ended.post(new Ended(worker, start.task(), task, reply));
+            ended.post(new Ended(worker, start.task(), task, result));
         }
     }
 
-    private TaskReply poll(Worker worker, TaskRequest.Start start) {
+    private Result poll(Worker worker, TaskRequest.Start start) {
         TaskRequest request = start;
+        Result gone = new Result.Lost();
         int refusals = 0;
         long heardNanos = env.clock().nanos();
         while (!Cancellation.isWanted() && env.clock().nanos() - heardNanos < SILENCE_NANOS) {
-            switch (host.call(worker.node, request)) {
+            CallResult<TaskReply> result = host.call(worker.node, request);
+            if (result.isOversized()) {
+                return new Result.Failed(oversized());
+            }
+            switch (result) {
                 case CallResult.Answered<TaskReply>(TaskReply.Running(int width)) -> {
                     worker.width = width;
                     heardNanos = env.clock().nanos();
                     refusals = 0;
                     request = new TaskRequest.Poll(job, start.task());
+                    gone = new Result.Died();
                 }
-                case CallResult.Answered<TaskReply>(TaskReply reply) -> {
-                    return reply;
+                case CallResult.Answered<TaskReply>(
+                                TaskReply.Done(int width, ByteSlice output)) -> {
+                    return new Result.Done(width, output);
+                }
+                case CallResult.Answered<TaskReply>(TaskReply.Failed failed) -> {
+                    return new Result.Failed(failed.error());
+                }
+                case CallResult.Answered<TaskReply>(TaskReply.Unknown _) -> {
+                    return gone;
                 }
                 case CallResult.NotSent<TaskReply> _ -> {
                     if (++refusals == REFUSALS_MAX) {
-                        return new TaskReply.Unknown();
+                        return gone;
                     }
                     Cancellation.sleep(env, RETRY_NANOS);
                 }
-                case CallResult.NoAnswer<TaskReply> _ -> Cancellation.sleep(env, RETRY_NANOS);
+                case CallResult.NoAnswer<TaskReply> _ -> {
+                    gone = new Result.Died();
+                    Cancellation.sleep(env, RETRY_NANOS);
+                }
             }
         }
-        return new TaskReply.Unknown();
+        return new Result.Lost();
     }
 
     private void finish(Ended end) {
@@ -258,21 +294,26 @@ public final class TaskQueue {
         Pending task = end.task();
         worker.running--;
         running--;
-        if (end.reply() instanceof TaskReply.Done(int width, ByteSlice output)) {
-            worker.received.add(end.id());
-            worker.width = width;
-            task.callback().done(worker.node, output);
-            return;
+        switch (end.result()) {
+            case Result.Done(int width, ByteSlice output) -> {
+                worker.received.add(end.id());
+                worker.width = width;
+                task.callback().done(worker.node, output);
+            }
+            case Result.Failed(QuorateException error) ->
+                    repeat(worker, task, error, task.deaths());
+            case Result.Lost() -> repeat(worker, task, lost(worker), task.deaths());
+            case Result.Died() -> {
+                if (task.deaths() + 1 == DEATHS_MAX) {
+                    throw givenUp(worker);
+                }
+                repeat(worker, task, lost(worker), task.deaths() + 1);
+            }
         }
-        QuorateException error =
-                end.reply() instanceof TaskReply.Failed failed
-                        ? failed.error()
-                        : new QuorateException(
-                                ErrorCode.CONNECTION_FAILURE,
-                                "node "
-                                        + worker.node.value()
-                                        + " lost a task of job "
-                                        + JobStatus.numberOf(job));
+    }
+
+    /// Places a failed task on another node, or throws its error if another attempt is in vain.
+    private void repeat(Worker worker, Pending task, QuorateException error, int deaths) {
         if (!TRANSIENT.contains(error.code()) || task.failures() + 1 == ATTEMPTS_MAX) {
             throw error;
         }
@@ -285,7 +326,32 @@ public final class TaskQueue {
                         task.place(),
                         task.input(),
                         task.callback(),
-                        task.failures() + 1),
+                        task.failures() + 1,
+                        deaths),
                 true);
+    }
+
+    private QuorateException lost(Worker worker) {
+        return new QuorateException(
+                ErrorCode.CONNECTION_FAILURE,
+                "node " + worker.node.value() + " lost a task of job " + JobStatus.numberOf(job));
+    }
+
+    private QuorateException givenUp(Worker worker) {
+        return new QuorateException(
+                        ErrorCode.INSUFFICIENT_RESOURCES,
+                        "a task of job %s is not repeated, because its node has stopped %d times"
+                                .formatted(JobStatus.numberOf(job), DEATHS_MAX))
+                .withHint(
+                        "Look for the cause in the log of node %d before you run the job again."
+                                .formatted(worker.node.value()));
+    }
+
+    private QuorateException oversized() {
+        return new QuorateException(
+                        ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                        "a task of job " + JobStatus.numberOf(job) + " is too large")
+                .withDetail("Its input or result cannot be sent: " + Network.OVERSIZED + ".")
+                .withHint("Use shorter keys or values.");
     }
 }

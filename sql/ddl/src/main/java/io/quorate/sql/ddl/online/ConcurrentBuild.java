@@ -175,7 +175,8 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
         InternalTransaction transaction = schemas.beginOptimistic();
         try {
             if (JobRecord.read(transaction, indexOid).equals(begun)) {
-                new JobRecord(begun.replaces(), next, rowsScanned).write(transaction, indexOid);
+                new JobRecord(begun.replaces(), next, rowsScanned, null)
+                        .write(transaction, indexOid);
                 transaction.commit(Timestamp.MAX);
             }
         } finally {

@@ -147,7 +147,7 @@ public final class ConcurrentIndexes {
                                     tableOid,
                                     index.oid(),
                                     index.isBeingBuilt() ? CREATE : null)
-                            .run(false);
+                            .resume();
                 }
             }
         } finally {

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
@@ -39,6 +40,9 @@ final class IndexJob {
 
     private static final long RETRY_NANOS = 200_000_000L;
 
+    /// The most times that a backfill is resumed from one checkpoint. It may be what stops its nodes.
+    private static final int RESUMPTIONS_MAX = 3;
+
     /// The row count of a larger table is taken from its statistics.
     private static final long COUNTED_ROWS_MAX = 1_000_000;
 
@@ -61,6 +65,9 @@ final class IndexJob {
     private final @Nullable String command;
     private long rowsTotal;
     private boolean hasLock = true;
+
+    /// Whether this node has taken the job over, and has not yet counted that.
+    private boolean isResumed;
 
     /// @param command for `pg_stat_progress_create_index`; null for a drop, which is not shown there
     IndexJob(
@@ -91,6 +98,12 @@ final class IndexJob {
             session.progress(null);
         }
         deleteRecords();
+    }
+
+    /// As [#run], for a job whose node has stopped.
+    void resume() {
+        isResumed = true;
+        run(false);
     }
 
     private void finish() {
@@ -169,6 +182,9 @@ final class IndexJob {
     private boolean backfill(TableDescriptor table) {
         report(IndexProgress.SCANNING, 0);
         IndexDescriptor index = Check.present(table.index(indexOid), "the job has an index");
+        if (isResumed && ClusterFeature.COUNTED_RESUMPTIONS.isActive(schemas.env())) {
+            countResumption(index);
+        }
         List<ConcurrentBuild> passes =
                 session.commitStep(() -> {
                     if (!isCurrent(table, session.changes().catalog())) {
@@ -186,6 +202,25 @@ final class IndexJob {
                 });
         passes.forEach(each -> each.run(rowsTotal));
         return !passes.isEmpty();
+    }
+
+    /// Throws 53000 if the backfill has been resumed too often without getting further.
+    private void countResumption(IndexDescriptor index) {
+        InternalTransaction transaction = schemas.beginOptimistic();
+        try {
+            if (JobRecord.countResumption(transaction, indexOid) > RESUMPTIONS_MAX) {
+                throw new QuorateException(
+                                ErrorCode.INSUFFICIENT_RESOURCES,
+                                "the build of index \"%s\" is given up, because its node keeps stopping"
+                                        .formatted(index.name()))
+                        .withHint(
+                                "Look for the cause in the nodes' logs, and create the index again.");
+            }
+            transaction.commit(Timestamp.MAX);
+            isResumed = false;
+        } finally {
+            transaction.rollback();
+        }
     }
 
     /// Throws SERIALIZATION_FAILURE if the job has lost its lock.

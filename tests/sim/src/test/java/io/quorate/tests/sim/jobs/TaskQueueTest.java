@@ -3,11 +3,17 @@ package io.quorate.tests.sim.jobs;
 import static io.quorate.tests.sim.jobs.JobCluster.sleeping;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Network;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.LinkQuality;
+import io.quorate.sql.internal.job.TaskType;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +33,58 @@ final class TaskQueueTest {
         cluster.scenario.machine(3).kill();
         assertThat(cluster.finish(job)).isEqualTo("36");
         assertThat(cluster.started).hasSize(36 + 4);
+    }
+
+    @Test
+    void aTaskWhoseReplyIsTooLargeRunsOnce() {
+        TaskType<Boolean, ByteSlice> large =
+                new TaskType<>("large", Codecs.NOTHING, Codecs.of(ByteSlice.class));
+        for (int node : List.of(1, 2, 3)) {
+            cluster.jobs(node)
+                    .serve(
+                            large,
+                            (_, _) -> {
+                                cluster.started.add(node);
+                                return ByteSlice.wrap(new byte[Network.PAYLOAD_BYTES_MAX]);
+                            });
+        }
+        String result =
+                cluster.run(
+                        1,
+                        job -> {
+                            job.tasks()
+                                    .submit(large, () -> new NodeId(2), () -> true, (_, _) -> {});
+                            job.tasks().awaitAll();
+                            return "done";
+                        });
+        assertThat(result).isEqualTo("ERROR 54000");
+        assertThat(cluster.started).containsExactly(2);
+    }
+
+    @Test
+    void aTaskIsGivenUpWhenASecondNodeDiesUnderIt() {
+        cluster.scenario.world.network().resetConnectionsOfDeadProcesses();
+        Promise<String> result =
+                cluster.start(
+                        1,
+                        JobCluster.SPEC,
+                        job -> {
+                            job.tasks()
+                                    .submit(
+                                            JobCluster.SLEEP,
+                                            () -> new NodeId(2 + cluster.started.size() % 2),
+                                            () -> 10,
+                                            (_, _) -> {});
+                            job.tasks().awaitAll();
+                            return "done";
+                        });
+        for (int node : List.of(2, 3)) {
+            cluster.await(() -> cluster.started.contains(node));
+            cluster.scenario.machine(node).kill();
+            cluster.scenario.machine(node).restart();
+        }
+        assertThat(cluster.finish(result)).isEqualTo("ERROR 53000");
+        assertThat(cluster.started).containsExactly(2, 3);
     }
 
     @Test

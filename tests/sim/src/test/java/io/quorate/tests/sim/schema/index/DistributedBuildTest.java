@@ -2,6 +2,7 @@ package io.quorate.tests.sim.schema.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Shortcut;
 import io.quorate.tests.sim.schema.Scenario;
@@ -185,6 +186,26 @@ class DistributedBuildTest {
         assertThat(cluster.metric(1, SCANNED) + cluster.metric(2, SCANNED) - before)
                 .isBetween(1L, 200L);
         assertThat(b.query(CHECK)).isEqualTo("300");
+    }
+
+    @Test
+    void aConcurrentBuildIsGivenUpIfItsNodesKeepDying() {
+        fill(false);
+        a.run(
+                "CREATE FUNCTION slow(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS"
+                        + " $$BEGIN PERFORM pg_sleep(1);RETURN n;END$$");
+        a.start("CREATE INDEX CONCURRENTLY i ON t (slow(v))");
+        for (int deaths = 0; deaths < 4; deaths++) {
+            cluster.world.runFor(Duration.ofSeconds(40));
+            int node =
+                    Integer.parseInt(
+                            cluster.connect(2)
+                                    .query(
+                                            "SELECT coordinator FROM quorate_internal.jobs WHERE status = 'running'"));
+            cluster.cluster().losePowerAndRestart(new NodeId(node));
+        }
+        cluster.world.runFor(Duration.ofSeconds(40));
+        assertThat(cluster.connect(2).query("SELECT to_regclass('i') IS NULL")).isEqualTo("true");
     }
 
     @Test
