@@ -108,7 +108,7 @@ final class LoadPhase {
     private boolean fitsItsRegion(List<IndexDescriptor> indexes) {
         List<KeyRange> keys =
                 indexes.stream().map(index -> Keys.ofIndex(target.table(), index)).toList();
-        long bytes = keys.stream().mapToLong(each -> bytesOf(scans.runsIn(each))).sum();
+        long bytes = keys.stream().mapToLong(each -> bytesOf(scans.samplesIn(each))).sum();
         if (!isWorthSplitting(bytes) || bytes > build.sizes().regionBytes()) {
             return false;
         }
@@ -146,9 +146,26 @@ final class LoadPhase {
                 .sum();
     }
 
-    private long bytesOf(List<ScanTask.Run> runs) {
-        return runs.stream().mapToLong(run -> run.samples().size()).sum()
-                * build.sizes().sampleBytes();
+    private long bytesOf(List<ScanTask.Sample> samples) {
+        return weightOf(samples) * build.sizes().sampleBytes();
+    }
+
+    private static long weightOf(List<ScanTask.Sample> samples) {
+        return samples.stream().mapToLong(ScanTask.Sample::weight).sum();
+    }
+
+    /// Returns the keys that cut sorted samples into this many parts of equal weight.
+    private static List<ByteSlice> quantiles(List<ScanTask.Sample> samples, int parts) {
+        List<ByteSlice> keys = new ArrayList<>();
+        long total = weightOf(samples);
+        long passed = 0;
+        for (ScanTask.Sample sample : samples) {
+            passed += sample.weight();
+            while (keys.size() + 1 < parts && (keys.size() + 1) * total / parts < passed) {
+                keys.add(sample.key());
+            }
+        }
+        return keys;
     }
 
     private boolean isWorthSplitting(long bytes) {
@@ -162,17 +179,14 @@ final class LoadPhase {
         if (runs.isEmpty()) {
             return List.of();
         }
-        List<ByteSlice> samples =
-                runs.stream().flatMap(run -> run.samples().stream()).sorted().toList();
-        long bytes = bytesOf(runs);
+        List<ScanTask.Sample> samples = scans.samplesIn(whole);
+        long bytes = bytesOf(samples);
         int regions = (int) Math.max(1, Math.ceilDiv(bytes, build.sizes().regionBytes()));
         int loads = build.sizes().loadsFor(bytes / regions, runs.size());
         List<ByteSlice> bounds = new ArrayList<>();
         bounds.add(Collections.min(runs.stream().map(run -> run.range().start()).toList()));
         int count = regions * loads;
-        for (long i = 1; i < count; i++) {
-            bounds.add(samples.get((int) (i * samples.size() / count)));
-        }
+        bounds.addAll(quantiles(samples, count));
         bounds.add(Check.present(whole.end(), "an index has an end"));
         // Also at the first key: a region that the load overfilled would be scanned for its split.
         for (int i = 0; i < count && !staysInRegion && isWorthSplitting(bytes); i += loads) {

@@ -2,7 +2,9 @@ package io.quorate.sql.exec.backfill;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.internal.SizeLimits;
 import io.quorate.sql.exec.load.KeySink;
+import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.SortedRun;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
@@ -11,18 +13,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the keys of a scan task to sorted runs, and samples them.
+///
+/// A sample is taken after every `sampleBytes`. It is a key's [boundary][SizeLimits#boundaryOf], so
+/// it is short whatever the key. Equal samples are kept once, with their number as the weight.
 final class RunWriter implements KeySink, AutoCloseable {
+    /// What a sample and its weight take on the heap, besides the key's bytes.
+    private static final int SAMPLE_BYTES = 64;
+
     private final BuildNode node;
     private final RunStore store;
     private final Timestamp round;
     private final int sampleBytes;
+    private final Account memory;
     private final List<ScanTask.Run> written = new ArrayList<>();
+    private final List<List<Integer>> writtenWeights = new ArrayList<>();
+    private final List<Integer> weights = new ArrayList<>();
     private final List<ByteSlice> samples = new ArrayList<>();
     private @Nullable SortedRun open;
     private ByteSlice first = ByteSlice.EMPTY;
     private long bytesToSample;
 
-    RunWriter(BuildNode node, RunStore store, Timestamp round, int sampleBytes) {
+    /// @param memory counts the samples
+    RunWriter(BuildNode node, RunStore store, Timestamp round, int sampleBytes, Account memory) {
+        this.memory = memory;
         this.node = node;
         this.store = store;
         this.round = round;
@@ -33,16 +46,27 @@ final class RunWriter implements KeySink, AutoCloseable {
     public void add(ByteSlice key, ByteSlice value, @Nullable DuplicateError duplicate) {
         if (open == null) {
             open = new SortedRun(node.memory(), node.files(), store.quota());
-            first = ByteSlice.wrap(key.toByteArray());
+            first = SizeLimits.boundaryOf(key);
             // Without a random offset, similar runs would all be sampled at the same quantiles.
             bytesToSample = Math.floorMod(node.env().random().nextLong(), sampleBytes);
         }
         open.add(key, value);
-        for (bytesToSample -= BuildSizes.storedBytes(key, value);
-                bytesToSample < 0;
-                bytesToSample += sampleBytes) {
-            samples.add(ByteSlice.wrap(key.toByteArray()));
+        bytesToSample -= BuildSizes.storedBytes(key, value);
+        if (bytesToSample < 0) {
+            int weight = (int) Math.ceilDiv(-bytesToSample, sampleBytes);
+            bytesToSample += (long) weight * sampleBytes;
+            addSample(SizeLimits.boundaryOf(key), weight);
         }
+    }
+
+    private void addSample(ByteSlice sample, int weight) {
+        if (!samples.isEmpty() && samples.getLast().equals(sample)) {
+            weights.add(weights.removeLast() + weight);
+            return;
+        }
+        memory.take((long) SAMPLE_BYTES + sample.length());
+        samples.add(sample);
+        weights.add(weight);
     }
 
     @Override
@@ -51,7 +75,7 @@ final class RunWriter implements KeySink, AutoCloseable {
         if (run == null) {
             return;
         }
-        KeyRange range = new KeyRange(first, run.finish().successor());
+        KeyRange range = new KeyRange(first, SizeLimits.shortUpperBound(run.finish()).successor());
         // Random, so that a restarted node does not reuse it.
         long id = node.env().random().nextLong();
         written.add(
@@ -62,7 +86,9 @@ final class RunWriter implements KeySink, AutoCloseable {
                         run.blockBytesMax(),
                         List.copyOf(samples)));
         store.put(id, round, run);
+        writtenWeights.add(List.copyOf(weights));
         samples.clear();
+        weights.clear();
         open = null;
     }
 
@@ -73,6 +99,11 @@ final class RunWriter implements KeySink, AutoCloseable {
 
     List<ScanTask.Run> written() {
         return written;
+    }
+
+    /// Returns the weights of the samples of each [written][#written] run.
+    List<List<Integer>> weights() {
+        return writtenWeights;
     }
 
     /// Deletes an unfinished run.

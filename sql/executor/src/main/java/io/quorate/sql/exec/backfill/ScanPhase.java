@@ -9,6 +9,7 @@ import io.quorate.sql.exec.spill.FileQuota;
 import io.quorate.sql.internal.job.TaskQueue;
 import io.quorate.sql.row.LongValueWriter;
 import io.quorate.tso.api.Timestamp;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +38,7 @@ final class ScanPhase {
     private boolean isFull;
     private boolean needsSession;
 
-    private record Scanned(ScanTask task, NodeId node, List<ScanTask.Run> runs) {}
+    private record Scanned(ScanTask task, NodeId node, ScanTask.Sorted output) {}
 
     ScanPhase(BuildJob build, Timestamp snapshot, Timestamp start, KeyRange rest, int regionsMax) {
         this.build = build;
@@ -71,8 +72,16 @@ final class ScanPhase {
     /// The runs that may have keys in a range, in the order of their rows.
     List<ScanTask.Run> runsIn(KeyRange range) {
         return scans.values().stream()
-                .flatMap(scan -> scan.runs().stream())
-                .filter(run -> !run.range().intersect(range).isEmpty())
+                .flatMap(scan -> scan.output().runs().stream())
+                .filter(run -> run.meets(range))
+                .toList();
+    }
+
+    /// Returns the samples of [#runsIn], in key order.
+    List<ScanTask.Sample> samplesIn(KeyRange range) {
+        return scans.values().stream()
+                .flatMap(scan -> scan.output().samplesIn(range).stream())
+                .sorted(Comparator.comparing(ScanTask.Sample::key))
                 .toList();
     }
 
@@ -141,8 +150,7 @@ final class ScanPhase {
                             switch (output) {
                                 case ScanTask.Sorted sorted -> {
                                     scans.put(
-                                            task.range().start(),
-                                            new Scanned(task, node, sorted.runs()));
+                                            task.range().start(), new Scanned(task, node, sorted));
                                     then.done(node, sorted);
                                 }
                                 case ScanTask.Duplicate() -> throwDuplicate(task);

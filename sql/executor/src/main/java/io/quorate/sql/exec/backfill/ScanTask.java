@@ -18,6 +18,7 @@ import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.LongValueWriter;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +52,34 @@ record ScanTask(
 
     /// @param next the first row that was not read; null if none is left
     /// @param freeBytes of the node's disk; null before [ClusterFeature#BUILD_DISK_SPACE]
+    /// @param weights of each run's samples; null before [ClusterFeature#WEIGHTED_SAMPLES]
     @Tag(1)
     record Sorted(
-            List<Run> runs, long rows, @Nullable ByteSlice next, @Added(1) @Nullable Long freeBytes)
-            implements Output {}
+            List<Run> runs,
+            long rows,
+            @Nullable ByteSlice next,
+            @Added(1) @Nullable Long freeBytes,
+            @Added(2) @Nullable List<List<Integer>> weights)
+            implements Output {
+        /// Returns the samples of the runs that may have keys in a range.
+        List<Sample> samplesIn(KeyRange range) {
+            List<Sample> samples = new ArrayList<>();
+            for (int run = 0; run < runs.size(); run++) {
+                List<ByteSlice> keys =
+                        runs.get(run).meets(range) ? runs.get(run).samples() : List.of();
+                for (int i = 0; i < keys.size(); i++) {
+                    samples.add(
+                            new Sample(keys.get(i), weights == null ? 1 : weights.get(run).get(i)));
+                }
+            }
+            return samples;
+        }
+    }
+
+    /// A point at which the keys of a run can be cut.
+    ///
+    /// @param weight how many times `sampleBytes` the sample stands for
+    record Sample(ByteSlice key, int weight) {}
 
     /// It stopped at a duplicate, whose error only the session can word.
     @Tag(2)
@@ -65,12 +90,18 @@ record ScanTask(
     record NeedsSession() implements Output {}
 
     /// Keys of one index.
+    ///
+    /// @param range encloses the keys. Its ends and the samples are bounded prefixes of keys
     record Run(
             RunAddress address,
             KeyRange range,
             long bytes,
             int blockBytesMax,
-            List<ByteSlice> samples) {}
+            List<ByteSlice> samples) {
+        boolean meets(KeyRange other) {
+            return !range.intersect(other).isEmpty();
+        }
+    }
 
     Output run(BuildNode node, JobResources resources) {
         try {
@@ -96,7 +127,8 @@ record ScanTask(
         InternalTransaction reader = node.transactions().readAt(snapshot);
         PeekedRows rows = new PeekedRows(reader, range);
         try (Workspace workspace = node.newWorkspace(memoryBytes, store.quota());
-                RunWriter runs = new RunWriter(node, store, round, sampleBytes)) {
+                RunWriter runs =
+                        new RunWriter(node, store, round, sampleBytes, workspace.spillable())) {
             RowMapping mapping =
                     BuildPlan.decode(plan, node.expressions())
                             .mapping(ExecutionContext.ofPart(reader.statement(), workspace));
@@ -117,7 +149,12 @@ record ScanTask(
                     ClusterFeature.BUILD_DISK_SPACE.isActive(node.env())
                             ? node.env().disk().freeBytes()
                             : null;
-            return new Sorted(runs.written(), rows.rows(), rows.nextKey(), freeBytes);
+            return new Sorted(
+                    runs.written(),
+                    rows.rows(),
+                    rows.nextKey(),
+                    freeBytes,
+                    ClusterFeature.WEIGHTED_SAMPLES.isActive(node.env()) ? runs.weights() : null);
         } finally {
             rows.close();
         }

@@ -56,8 +56,9 @@ public final class SortedRun implements AutoCloseable {
     /// Returns the last key.
     public ByteSlice finish() {
         file.finish();
-        last = ByteSlice.wrap(last.toByteArray());
-        return last;
+        ByteSlice key = last;
+        last = ByteSlice.EMPTY;
+        return key;
     }
 
     public long bytes() {
