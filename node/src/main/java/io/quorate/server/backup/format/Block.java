@@ -12,6 +12,8 @@ import java.util.List;
 /// @param level 0 for a page, whose keys lie in one index or in the catalog. Any other block lists blocks of the level
 ///     below, and ends its file. Level 1 lists the pages of its own file
 /// @param totals of the pages below it
+/// @param first its first key, or a shorter key before a long one
+/// @param last its last key, or a shorter key after a long one
 public record Block(
         String file,
         long offset,

@@ -7,6 +7,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.RandomSource;
 import io.quorate.region.api.VersionPage;
+import io.quorate.region.internal.SizeLimits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class PageWriter {
     public Block add(VersionPage page) {
         VersionPage.Cursor cursor = page.cursor();
         Check.that(cursor.next(), "a block has a version");
-        ByteSlice first = cursor.key();
+        ByteSlice first = SizeLimits.shortLowerBound(cursor.key());
         int versions = 1;
         while (cursor.next()) {
             versions++;
@@ -61,7 +62,7 @@ public final class PageWriter {
                         0,
                         totals,
                         first,
-                        cursor.key()));
+                        SizeLimits.shortUpperBound(cursor.key())));
         return pages.getLast();
     }
 
