@@ -2,9 +2,6 @@ package io.quorate.sql.row;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.ErrorObject;
-import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.catalog.builtin.InstalledClasses;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
@@ -46,24 +43,13 @@ public final class IndexTerms {
         return index.offers(Capability.TERM_SEARCH) ? InstalledClasses.of(index) : List.of();
     }
 
-    /// Whether an error says that a value has too many or too long terms for the index.
-    public static boolean isBeyondLimits(QuorateException error, IndexDescriptor index) {
-        return error.code() == ErrorCode.PROGRAM_LIMIT_EXCEEDED
-                && objectOf(index).equals(error.object());
-    }
-
-    private static ErrorObject objectOf(IndexDescriptor index) {
-        return new ErrorObject(null, null, null, null, index.name());
-    }
-
     void add(ByteSlice term) {
         Cancellation.step();
         if (term.length() > termBytesMax) {
-            throw new QuorateException(
-                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
-                            "index term size %d exceeds maximum %d for index \"%s\""
-                                    .formatted(term.length(), termBytesMax, index.name()))
-                    .withObject(objectOf(index));
+            throw EntryLimits.exceeded(
+                    index,
+                    "index term size %d exceeds maximum %d for index \"%s\""
+                            .formatted(term.length(), termBytesMax, index.name()));
         }
         terms.add(term);
         heapBytes += heapBytesOf(term);
@@ -89,13 +75,12 @@ public final class IndexTerms {
         }
         terms.subList(count, terms.size()).clear();
         if (count > TERMS_MAX) {
-            throw new QuorateException(
-                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+            throw EntryLimits.exceeded(
+                            index,
                             "value has more than %d distinct terms for index \"%s\""
                                     .formatted(TERMS_MAX, index.name()))
                     .withHint(
-                            "Index a part of the value, or leave such rows out with a partial index.")
-                    .withObject(objectOf(index));
+                            "Index a part of the value, or leave such rows out with a partial index.");
         }
         return terms;
     }

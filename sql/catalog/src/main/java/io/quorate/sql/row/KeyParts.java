@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.CollationKeys;
 import io.quorate.sql.type.collation.IcuLocale;
@@ -28,9 +29,20 @@ public final class KeyParts {
 
     private static final int NULL_FIRST = 0x01;
 
+    /// How often a search key is held at once: in both ends of a range, in the growing buffer of a
+    /// request, and as the keys of versions.
+    private static final int SEARCH_KEY_COPIES = 16;
+
     private KeyParts() {}
 
+    /// Counts the copies that a search for a value will make. Unlike a stored key, a search key may
+    /// be as long as any value.
+    static void countSearchFor(@Nullable Object value) {
+        ValueSize.count(SEARCH_KEY_COPIES * ValueSize.estimate(value));
+    }
+
     public static ByteSlice of(SqlType type, ColumnOrder order, @Nullable Object value) {
+        countSearchFor(value);
         ByteWriter out = new ByteWriter(16);
         encode(type, order, value, out);
         return out.intoSlice();

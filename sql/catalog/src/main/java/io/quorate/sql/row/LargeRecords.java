@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.region.internal.SizeLimits;
 
 /// Compresses the [records][IndexRecords] that might not fit the 16 MiB of a stored row. The
 /// expression of an inverted index can give more than that for a row that fits.
@@ -14,7 +15,7 @@ final class LargeRecords {
     private static final int COMPRESSED = 2;
 
     /// Leaves room for the key.
-    private static final int PLAIN_BYTES_MAX = 15 << 20;
+    private static final int PLAIN_BYTES_MAX = SizeLimits.ROW_BYTES_MAX - (1 << 20);
 
     private static final int BLOCK_BYTES = 1 << 20;
 

@@ -6,7 +6,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.internal.AttachedKeys;
-import java.util.ArrayList;
+import java.util.AbstractList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -30,22 +30,39 @@ public final class LongPieces {
 
     /// Returns the keys of a value's pieces, in order.
     public static List<ByteSlice> keysOf(ByteSlice rowKey, LongReference reference) {
-        int count = Math.ceilDiv(reference.length(), PIECE_BYTES);
-        List<ByteSlice> keys = new ArrayList<>(count);
-        for (int number = 0; number < count; number++) {
-            keys.add(
-                    AttachedKeys.of(
-                            rowKey,
-                            reference.hash().concat(ByteSlice.of(number >> 8, number & 0xff))));
-        }
-        return keys;
+        return keysOf(rowKey, List.of(reference));
     }
 
-    /// Returns the keys of the pieces of several values, in order and each once.
-    public static SortedSet<ByteSlice> keysOf(ByteSlice rowKey, List<LongReference> references) {
-        SortedSet<ByteSlice> keys = new TreeSet<>();
-        references.forEach(each -> keys.addAll(keysOf(rowKey, each)));
-        return keys;
+    /// Returns the keys of the pieces of several values, in order and each once. Each key repeats
+    /// the row's key, which may be long, so the list makes a key only when it is asked for one.
+    public static List<ByteSlice> keysOf(ByteSlice rowKey, List<LongReference> references) {
+        SortedSet<ByteSlice> sorted = new TreeSet<>();
+        for (LongReference reference : references) {
+            for (int number = 0; number < countOf(reference); number++) {
+                sorted.add(reference.hash().concat(ByteSlice.of(number >> 8, number & 0xff)));
+            }
+        }
+        List<ByteSlice> names = List.copyOf(sorted);
+        return new AbstractList<>() {
+            @Override
+            public ByteSlice get(int index) {
+                return AttachedKeys.of(rowKey, names.get(index));
+            }
+
+            @Override
+            public int size() {
+                return names.size();
+            }
+        };
+    }
+
+    /// Returns about how many bytes a read of all pieces of a value holds, with their keys.
+    public static long fetchedBytes(ByteSlice rowKey, LongReference reference) {
+        return reference.length() + (long) countOf(reference) * rowKey.length();
+    }
+
+    private static int countOf(LongReference reference) {
+        return Math.ceilDiv(reference.length(), PIECE_BYTES);
     }
 
     /// Returns the stored form of one piece of a value's encoding.

@@ -60,17 +60,21 @@ public final class LongValueReader {
     /// Replaces the [LongValue]s of a row by their values.
     public void load(@Nullable Object[] row) {
         long bytes = 0;
+        long fetchedBytes = 0;
         List<ByteSlice> keys = new ArrayList<>();
         for (Object value : row) {
             if (value instanceof LongValue each) {
                 bytes += each.reference().length();
-                keys.addAll(each.pieceKeys());
+                fetchedBytes += LongPieces.fetchedBytes(each.rowKey(), each.reference());
+                if (fetchedBytes <= BATCH_BYTES_MAX) {
+                    keys.addAll(each.pieceKeys());
+                }
             }
         }
         // One wait for the row and for the copies that reading a value makes.
         StatementMemory.awaitRoomFor(3 * bytes);
         StatementMemory.need(bytes);
-        if (keys.size() > 1 && bytes <= BATCH_BYTES_MAX && prefetched.isEmpty()) {
+        if (keys.size() > 1 && fetchedBytes <= BATCH_BYTES_MAX && prefetched.isEmpty()) {
             prefetch(keys);
         }
         long pinnedBytes = 0;
@@ -121,7 +125,7 @@ public final class LongValueReader {
         List<ByteSlice> keys = value.pieceKeys();
         ByteSlice whole;
         if (keys.size() == 1) {
-            whole = LongPieces.unpack(fetch(keys).getFirst());
+            whole = LongPieces.unpack(fetch(List.copyOf(keys)).getFirst());
         } else {
             ByteWriter out = new ByteWriter(length);
             forEachPiece(keys, (_, piece) -> out.putRaw(LongPieces.unpack(piece)));
@@ -135,10 +139,15 @@ public final class LongValueReader {
 
     /// Passes on the keys of pieces with their stored forms, which are read in batches.
     public void forEachPiece(List<ByteSlice> keys, BiConsumer<ByteSlice, ByteSlice> action) {
-        for (int from = 0; from < keys.size(); from += BATCH_PIECES_MAX) {
+        int count =
+                keys.isEmpty()
+                        ? 1
+                        : Math.clamp(
+                                BATCH_BYTES_MAX / keys.getFirst().length(), 1, BATCH_PIECES_MAX);
+        for (int from = 0; from < keys.size(); from += count) {
             Cancellation.check();
             List<ByteSlice> batch =
-                    keys.subList(from, Math.min(keys.size(), from + BATCH_PIECES_MAX));
+                    List.copyOf(keys.subList(from, Math.min(keys.size(), from + count)));
             List<ByteSlice> pieces = fetch(batch);
             for (int i = 0; i < batch.size(); i++) {
                 action.accept(batch.get(i), pieces.get(i));

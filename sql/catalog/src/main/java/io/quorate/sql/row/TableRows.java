@@ -39,6 +39,9 @@ public final class TableRows {
     /// An entry with included columns.
     private static final int WIDE_ENTRY = 2;
 
+    /// A buffer that doubles as it grows, and the copy that is taken from it.
+    private static final int BUFFER_COPIES = 3;
+
     private final TableDescriptor table;
     private final int[] primaryPositions;
     private final ColumnOrder[] primaryOrders;
@@ -214,9 +217,22 @@ public final class TableRows {
             int position = primaryPositions[i];
             KeyParts.encode(
                     typeAt(position), primaryOrders[i], LazyValue.resolve(row[position]), out);
+            EntryLimits.checkKey(table.primary(), out.length());
         }
         Buckets.assign(table.primary(), out);
         return out.toSlice();
+    }
+
+    /// As [#rowKey], for a row that is to be written. Throws 54000 if the key is too long, unless
+    /// the row has that key already.
+    ///
+    /// @param oldKey null for a new row
+    public ByteSlice newRowKey(@Nullable Object[] row, @Nullable ByteSlice oldKey) {
+        ByteSlice key = rowKey(row);
+        if (!key.equals(oldKey)) {
+            EntryLimits.checkNewKey(table.primary(), key.length());
+        }
+        return key;
     }
 
     /// A key for a new row of a table without a primary key: unique because start timestamps are, and
@@ -389,9 +405,20 @@ public final class TableRows {
         return !index.isPartial() || Boolean.TRUE.equals(row[positionById[index.predicateId()]]);
     }
 
-    /// The entries of a row in a secondary index, in key order. Throws 54000 for a value beyond the limits of
-    /// [IndexTerms].
+    /// Makes the entries of a row that are to be written to a secondary index, in key order. Throws
+    /// 54000 for an entry beyond [EntryLimits], or a value beyond the limits of [IndexTerms].
     public List<IndexEntry> entries(
+            IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
+        List<IndexEntry> entries = storedEntries(index, row, rowKey);
+        for (int i = 0; i < entries.size(); i++) {
+            EntryLimits.checkNew(index, entries.get(i), rowKey.length() - keyColumnsOffset);
+        }
+        return entries;
+    }
+
+    /// As [#entries], but for finding or removing what an index holds already. That may be larger
+    /// than a new entry.
+    public List<IndexEntry> storedEntries(
             IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
         return isIn(index, row)
                 ? IndexMethod.of(index).entries(this, index, row, rowKey)
@@ -432,12 +459,14 @@ public final class TableRows {
             int position = positionById[index.columnIds().get(i)];
             hasNull |= row[position] == null;
             KeyParts.encode(typeAt(position), index.orders().get(i), valueOf(index, i, row), out);
+            EntryLimits.checkKey(index, out.length());
         }
         Buckets.assign(index, out);
         ByteSlice reference = referenceOf(rowKey);
         boolean unique = index.unique() && (!hasNull || index.nullsNotDistinct());
         if (!unique) {
             out.putRaw(reference);
+            EntryLimits.checkKey(index, out.length());
         }
         ByteSlice value = entryValue(index, row, unique ? reference : ByteSlice.EMPTY);
         return new IndexEntry(out.toSlice(), value, unique, 0);
@@ -463,6 +492,7 @@ public final class TableRows {
         for (int columnId : index.includedIds()) {
             int position = positionById[columnId];
             writeColumn(position, row[position], null, out, scratch);
+            ValueSize.count((long) BUFFER_COPIES * out.length());
         }
     }
 
@@ -646,11 +676,9 @@ public final class TableRows {
                 "a bucket depends on all columns");
         ByteWriter out = Buckets.begin(table, index);
         for (int i = 0; i < firstValues.length; i++) {
-            KeyParts.encode(
-                    typeOf(index, i),
-                    index.orders().get(i),
-                    LazyValue.resolve(firstValues[i]),
-                    out);
+            Object value = LazyValue.resolve(firstValues[i]);
+            KeyParts.countSearchFor(value);
+            KeyParts.encode(typeOf(index, i), index.orders().get(i), value, out);
         }
         Buckets.assign(index, out);
         return out.toSlice();

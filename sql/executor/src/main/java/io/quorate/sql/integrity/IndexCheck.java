@@ -42,7 +42,7 @@ final class IndexCheck {
     void expectEntry(CheckedRows.Row row, Lookups lookups) {
         // The entries keep one row alive, so it counts once.
         long retainedBytes = row.storedBytes();
-        for (TableRows.IndexEntry entry : rows.entries(index, row.values(), row.key())) {
+        for (TableRows.IndexEntry entry : rows.storedEntries(index, row.values(), row.key())) {
             expect(entry, row, retainedBytes, lookups);
             retainedBytes = 0;
         }
@@ -166,7 +166,7 @@ final class IndexCheck {
         }
         CheckedRows.Row row = table.compute(rowKey, stored);
         boolean isBacked =
-                rows.entries(index, row.values(), rowKey).stream()
+                rows.storedEntries(index, row.values(), rowKey).stream()
                         .anyMatch(expected ->
                                 expected.key().equals(key) && expected.value().equals(value));
         if (!isBacked) {

@@ -11,15 +11,19 @@ import io.quorate.sql.row.LongPieces;
 import io.quorate.sql.row.LongReference;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
-import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /// Verifies that the committed rows of a table have exactly the pieces that their long values name.
 final class PieceCheck {
     private final CheckedRows rows;
 
     /// The pieces of the last row that are not seen yet.
-    private SortedSet<ByteSlice> expected = Collections.emptySortedSet();
+    private Iterator<ByteSlice> expected = Collections.emptyIterator();
+
+    /// The first piece that the scan has passed without seeing it.
+    private @Nullable ByteSlice missing;
 
     PieceCheck(CheckedRows rows) {
         this.rows = rows;
@@ -34,15 +38,19 @@ final class PieceCheck {
 
     private void visit(ByteSlice key, ByteSlice value) {
         if (AttachedKeys.isAttached(key)) {
-            if (!expected.remove(key)) {
-                throw corrupt("a piece of a long value belongs to no row", key);
+            while (expected.hasNext()) {
+                ByteSlice next = expected.next();
+                if (next.equals(key)) {
+                    return;
+                }
+                missing = missing == null ? next : missing;
             }
-            return;
+            throw corrupt("a piece of a long value belongs to no row", key);
         }
         requireComplete();
         try {
             if (LongReference.areIn(value)) {
-                expected = LongPieces.keysOf(key, LongReference.allIn(value));
+                expected = LongPieces.keysOf(key, LongReference.allIn(value)).iterator();
             }
         } catch (CorruptBytes cause) {
             throw corrupt("a row cannot be decoded: " + cause.getMessage(), key);
@@ -50,8 +58,10 @@ final class PieceCheck {
     }
 
     private void requireComplete() {
-        if (!expected.isEmpty()) {
-            throw corrupt("a piece of a long value is missing", expected.getFirst());
+        if (missing != null || expected.hasNext()) {
+            throw corrupt(
+                    "a piece of a long value is missing",
+                    missing != null ? missing : expected.next());
         }
     }
 

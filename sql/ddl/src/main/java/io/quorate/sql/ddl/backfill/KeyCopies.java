@@ -56,9 +56,7 @@ public final class KeyCopies {
                 add.accept(row.key(), row.value());
                 if (hasRows && LongReference.areIn(row.value())) {
                     longValues.forEachPiece(
-                            List.copyOf(
-                                    LongPieces.keysOf(row.key(), LongReference.allIn(row.value()))),
-                            add);
+                            LongPieces.keysOf(row.key(), LongReference.allIn(row.value())), add);
                 }
                 Cancellation.step();
             }

@@ -153,7 +153,7 @@ final class RowWriter implements TableWriter {
             }
         }
         checkRow(newRow, BoundCheck.Kind.UPDATE_POLICY);
-        ByteSlice newKey = table.hasHiddenRowId() ? oldKey : newKey(newRow);
+        ByteSlice newKey = table.hasHiddenRowId() ? oldKey : rows.newRowKey(newRow, oldKey);
         computeIndexed(oldKey, oldRow, newKey, newRow);
         return newKey;
     }
@@ -316,7 +316,9 @@ final class RowWriter implements TableWriter {
         List<Arbiter> arbiters = new ArrayList<>(deciding.size());
         for (IndexDescriptor index : deciding) {
             IndexEntry entry =
-                    index.primary() || !rows.isIn(index, row) ? null : rows.entry(index, row, key);
+                    index.primary() || !rows.isIn(index, row)
+                            ? null
+                            : rows.entries(index, row, key).getFirst();
             arbiters.add(
                     new Arbiter(
                             rows,
@@ -336,7 +338,7 @@ final class RowWriter implements TableWriter {
                 ? rows.newHiddenKey(
                         statement.transaction().start(),
                         frame.context().hiddenRowNumbers().getAsInt())
-                : rows.rowKey(row);
+                : rows.newRowKey(row, null);
     }
 
     @Override

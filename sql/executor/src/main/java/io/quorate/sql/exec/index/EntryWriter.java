@@ -13,8 +13,8 @@ import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DuplicateKey;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.EntryLimits;
 import io.quorate.sql.row.IndexRecords;
-import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.row.VectorEntries;
@@ -116,9 +116,9 @@ public final class EntryWriter {
     /// index has none: it fails the build, and must stay open to the change that corrects it.
     List<IndexEntry> oldEntries(IndexDescriptor index, @Nullable Object[] row, ByteSlice key) {
         try {
-            return rows.entries(index, row, key);
+            return rows.storedEntries(index, row, key);
         } catch (QuorateException error) {
-            if (index.isBeingBuilt() && IndexTerms.isBeyondLimits(error, index)) {
+            if (index.isBeingBuilt() && EntryLimits.isExceeded(error, index)) {
                 return List.of();
             }
             throw error;

@@ -58,7 +58,7 @@ record PlainIndexWriter(TableRows rows, IndexDescriptor index, EntryWriter entri
             List<ByteSlice> before,
             List<ByteSlice> after) {
         if (index.unique() && index.isValid() && !isUnchanged(oldKey, oldRow, newKey, newRow)) {
-            before.addAll(EntryWriter.uniqueKeys(rows.entries(index, oldRow, oldKey)));
+            before.addAll(EntryWriter.uniqueKeys(rows.storedEntries(index, oldRow, oldKey)));
             after.addAll(EntryWriter.uniqueKeys(rows.entries(index, newRow, newKey)));
         }
     }

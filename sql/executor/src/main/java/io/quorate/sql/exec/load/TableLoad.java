@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.LoadPage;
+import io.quorate.region.internal.SizeLimits;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.spill.Workspace;
@@ -76,7 +77,7 @@ public final class TableLoad {
     /// The key that a new row will have.
     public ByteSlice newKey(@Nullable Object[] row) {
         if (!rows.table().hasHiddenRowId()) {
-            return rows.rowKey(row);
+            return rows.newRowKey(row, null);
         }
         if (hiddenKeys == 0) {
             hiddenKeyStart = timestamps.get();
@@ -90,6 +91,7 @@ public final class TableLoad {
     /// @param line where it came from, for errors
     public void add(ByteSlice key, @Nullable Object[] row, long writer, long line) {
         ByteSlice value = rows.rowValue(row, writer, longValues, valueBuffer, columnBuffer);
+        SizeLimits.checkRow((long) key.length() + value.length());
         rowBytes += key.length() + LongReference.wholeBytes(value);
         int order = lastKey == null ? -1 : key.compareTo(lastKey);
         if (order == 0) {

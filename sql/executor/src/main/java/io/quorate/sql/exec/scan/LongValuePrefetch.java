@@ -63,9 +63,10 @@ final class LongValuePrefetch {
         long bytes = 0;
         for (KeyValue row = first; row != null; ) {
             List<LongReference> references = decoder.expectedReferences(row);
-            long rowBytes =
-                    row.value().length()
-                            + references.stream().mapToLong(LongReference::length).sum();
+            long rowBytes = row.value().length();
+            for (LongReference each : references) {
+                rowBytes += LongPieces.fetchedBytes(row.key(), each);
+            }
             if (bytes + rowBytes > bytesMax) {
                 break;
             }
