@@ -364,6 +364,10 @@ public final class QuorateNode implements AutoCloseable {
     public void prepareLogins() {
         isPreparingLogins = true;
         sql.prepareLogins();
+        if (sql.superuserNeedsProof()) {
+            // A password that is removed before the first login must not open the node.
+            sql.setInsecure(false);
+        }
         isPreparingLogins = false;
     }
 

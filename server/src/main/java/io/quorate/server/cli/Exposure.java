@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record Exposure(
         Map<Listener, InetAddress> listeners, @Nullable Plaintext plaintext, boolean isInsecure) {
     private static final String SET_PASSWORD =
-            "  export QUORATE_PASSWORD='…'    # the password of the superuser quorate\n";
+            "  read -rsp 'Password for the superuser quorate: ' QUORATE_PASSWORD && export QUORATE_PASSWORD\n";
     private static final String OR_INSECURE =
             "Or give --insecure, if everyone on the network may read and change all data.";
 
@@ -42,9 +42,9 @@ record Exposure(
             throw new IllegalStateException(
                     describe()
                             + ", which needs certificates and a password. To secure the cluster, run\n"
-                            + "  quorate cert HOST…             # once, with the names of all nodes\n"
+                            + "  quorate cert \"$(uname -n)\"    # once; add the names of the other nodes\n"
                             + SET_PASSWORD
-                            + "and start every node with a copy of the new directory: --certs quorate-certs\n"
+                            + "Then stop all nodes, and start each with a copy of the new directory: --certs quorate-certs\n"
                             + OR_INSECURE);
         }
     }
@@ -82,6 +82,11 @@ record Exposure(
             warnings.add(
                     "anyone who can reach the node can log in as the superuser, who has no password;"
                             + " set QUORATE_PASSWORD");
+        }
+        if (isInsecure && warnings.isEmpty()) {
+            warnings.add(
+                    "--insecure is not needed, and would admit everyone at a start without a password;"
+                            + " leave it out, and unset QUORATE_INSECURE");
         }
         return warnings;
     }

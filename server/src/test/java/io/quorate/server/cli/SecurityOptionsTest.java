@@ -40,15 +40,23 @@ final class SecurityOptionsTest {
                     .hasMessageContainingAll(
                             address.getHostAddress(),
                             "quorate cert ",
-                            "export QUORATE_PASSWORD=",
+                            "export QUORATE_PASSWORD",
                             "--certs quorate-certs",
                             "--insecure");
             assertThat(
                             options(listeners, "--certs=" + directory.resolve("certs"))
                                     .bootstrapRefusal())
-                    .contains("export QUORATE_PASSWORD=");
+                    .contains("export QUORATE_PASSWORD");
             assertThat(options(listeners, "--insecure").bootstrapRefusal()).isNull();
         }
+    }
+
+    /// A pasted placeholder would become a password that everybody knows.
+    @Test
+    void theCommandsOfARefusalHaveNoPlaceholder() {
+        assertThatThrownBy(() -> options(Map.of(Listener.SQL, REMOTE)))
+                .hasMessageContaining("read -rs")
+                .hasMessageNotContainingAny("…", "QUORATE_PASSWORD=");
     }
 
     @Test
@@ -61,6 +69,7 @@ final class SecurityOptionsTest {
                         new Exposure(peers, null, true).warnings(true), "pose as a node",
                         new Exposure(clients, null, true).warnings(true), "without TLS",
                         new Exposure(clients, Plaintext.ANY, false).warnings(true), "leave out",
+                        new Exposure(clients, Plaintext.NONE, true).warnings(true), "not needed",
                         new Exposure(clients, Plaintext.NONE, true).warnings(false), "no password")
                 .forEach((warnings, text) ->
                         assertThat(warnings).singleElement().asString().contains(text));

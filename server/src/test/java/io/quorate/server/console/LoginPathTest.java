@@ -150,13 +150,31 @@ final class LoginPathTest {
     @Test
     void anInsecureNodeAdmitsRemoteClientsUntilThereIsAPassword() throws IOException, SQLException {
         String remote = header("192.0.2.1");
+        run(admin, "ALTER ROLE quorate PASSWORD NULL");
         node.setInsecure(true);
         try {
-            assertThat(greeting(remote, "quorate")).isEqualTo("asked for a password");
-            assertThat(send(PROXY, remote + SESSION).status()).isEqualTo(401);
-            run(admin, "ALTER ROLE quorate PASSWORD NULL");
+            node.prepareLogins();
             assertThat(greeting(remote, "quorate")).isEqualTo("admitted");
             assertThat(send(PROXY, remote + SESSION).status()).isEqualTo(200);
+            for (String password : List.of("'secret'", "NULL")) {
+                run(admin, "ALTER ROLE quorate PASSWORD " + password);
+                assertThat(greeting(remote, "quorate"))
+                        .as(password)
+                        .isEqualTo("asked for a password");
+                assertThat(send(PROXY, remote + SESSION).status()).isEqualTo(401);
+            }
+        } finally {
+            node.setInsecure(false);
+        }
+    }
+
+    @Test
+    void anInsecureNodeThatStartsWithAPasswordStaysClosed() throws IOException, SQLException {
+        node.setInsecure(true);
+        try {
+            node.prepareLogins();
+            run(admin, "ALTER ROLE quorate PASSWORD NULL");
+            assertThat(greeting(header("192.0.2.1"), "quorate")).isEqualTo("asked for a password");
         } finally {
             node.setInsecure(false);
         }

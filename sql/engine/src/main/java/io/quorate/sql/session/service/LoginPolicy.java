@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /// Decides which proof a login needs, by the host rules in this node's catalog. Thread-safe.
 ///
 /// One login needs none: that of the first superuser from loopback, while it has no password and the
-/// cluster has no rules. An insecure node extends that to all addresses.
+/// cluster has no rules. An insecure node extends that to all addresses, until it has seen a
+/// password or rules.
 public final class LoginPolicy {
     private static final Logger log = LoggerFactory.getLogger(LoginPolicy.class);
 
@@ -55,6 +56,9 @@ public final class LoginPolicy {
                     .withHint(
                             "Let the proxy send it, or take its address out of --proxy-addresses.");
         }
+        if (isInsecure && superuserNeedsProof()) {
+            isInsecure = false;
+        }
         Catalog catalog = schemas.catalog();
         HostRules rules = rulesOf(catalog);
         if (rules.rules().isEmpty()) {
@@ -76,7 +80,7 @@ public final class LoginPolicy {
         return proofUnder(rule, attempt);
     }
 
-    /// Sets whether remote clients may be the superuser while it has no password.
+    /// Sets whether remote clients may be the superuser until it needs a proof.
     public void setInsecure(boolean insecure) {
         isInsecure = insecure;
     }
