@@ -1,14 +1,17 @@
 package io.quorate.tools;
 
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.postgresql.Driver;
 
 /// Fixes the settings of every session in which a command or the console sends SQL, to Quorate or
 /// to PostgreSQL.
@@ -51,15 +54,45 @@ public final class CommandSessions {
     ///
     /// @param options the `options` of the user's URL. A role in them is kept
     public static Connection open(Opener opener, String options) throws SQLException {
+        return open(opener, options, false);
+    }
+
+    /// Opens a connection to a JDBC URL, as [#open(Opener, String)] does.
+    ///
+    /// @param defaults the driver's properties, where the URL does not have them
+    public static Connection open(String url, Properties defaults) throws SQLException {
+        return open(() -> DriverManager.getConnection(url, defaults), optionsOf(url), false);
+    }
+
+    /// Opens a connection that also finds the tables of its [WorkloadSchema] by their names.
+    public static Connection openForWorkload(String url, Properties defaults) throws SQLException {
+        return open(() -> DriverManager.getConnection(url, defaults), optionsOf(url), true);
+    }
+
+    public static Connection openForWorkload(String url) throws SQLException {
+        return openForWorkload(url, new Properties());
+    }
+
+    private static Connection open(Opener opener, String options, boolean isForWorkload)
+            throws SQLException {
         Connection connection = opener.open();
         try (Statement statement = connection.createStatement()) {
             PoolerCheck.requireOwnSession(connection, opener);
+            String schema = isForWorkload ? WorkloadSchema.of(connection) : null;
             statement.execute(joined(options, "SET %s = %s", "; "));
+            if (schema != null) {
+                WorkloadSchema.enter(connection, schema);
+            }
             return connection;
         } catch (SQLException failure) {
             connection.close();
             throw failure;
         }
+    }
+
+    private static String optionsOf(String url) {
+        Properties parsed = Driver.parseURL(url, null);
+        return parsed == null ? "" : parsed.getProperty("options", "");
     }
 
     /// Appends the [#SETTINGS] to the user's `options`, for a program that connects through libpq.

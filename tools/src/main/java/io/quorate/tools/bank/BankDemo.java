@@ -1,5 +1,6 @@
 package io.quorate.tools.bank;
 
+import io.quorate.tools.CommandSessions;
 import io.quorate.tools.bank.BankConfig.TransactionMode;
 import io.quorate.tools.bank.TransferLog.Fate;
 import io.quorate.tools.bank.cluster.BankCluster;
@@ -12,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,7 +131,7 @@ public final class BankDemo {
     }
 
     private void createBank(BankCluster cluster) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(cluster.urls().getFirst())) {
+        try (Connection connection = CommandSessions.openForWorkload(cluster.urls().getFirst())) {
             isQuorate = Bank.isQuorate(connection);
             if (!isQuorate && config.modes().contains(TransactionMode.OPTIMISTIC)) {
                 throw new IllegalStateException(
@@ -304,7 +304,7 @@ public final class BankDemo {
     }
 
     private static Connection snapshot(String url) throws SQLException {
-        Connection connection = DriverManager.getConnection(url);
+        Connection connection = CommandSessions.openForWorkload(url);
         connection.setAutoCommit(false);
         connection.setReadOnly(true);
         connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);

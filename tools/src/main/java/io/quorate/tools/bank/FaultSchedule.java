@@ -1,5 +1,6 @@
 package io.quorate.tools.bank;
 
+import io.quorate.tools.CommandSessions;
 import io.quorate.tools.bank.BankConfig.Outage;
 import io.quorate.tools.bank.cluster.JdbcUrls;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -270,8 +271,12 @@ final class FaultSchedule implements Runnable {
         nodes.awaitReady(victim);
         long newest = log.lastAcknowledged();
         if (newest >= 0) {
+            String url = nodes.urls().get(victim);
             JdbcUrls.awaitRow(
-                    nodes.urls().get(victim), Bank.ledgerRow(newest), CAUGHT_UP_WITHIN_SECONDS);
+                    url,
+                    () -> CommandSessions.openForWorkload(url),
+                    Bank.ledgerRow(newest),
+                    CAUGHT_UP_WITHIN_SECONDS);
         }
     }
 }

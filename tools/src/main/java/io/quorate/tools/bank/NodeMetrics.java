@@ -1,8 +1,8 @@
 package io.quorate.tools.bank;
 
+import io.quorate.tools.CommandSessions;
 import io.quorate.tools.ConnectionUrl;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -54,7 +54,7 @@ final class NodeMetrics implements AutoCloseable {
         if (open == null) {
             Properties impatient = new Properties();
             impatient.setProperty("loginTimeout", Double.toString(PATIENCE_MILLIS / 1e3));
-            open = DriverManager.getConnection(url, impatient);
+            open = CommandSessions.open(url, impatient);
             connection = open;
             open.setNetworkTimeout(Runnable::run, PATIENCE_MILLIS);
         }

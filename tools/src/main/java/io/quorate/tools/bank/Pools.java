@@ -2,16 +2,19 @@ package io.quorate.tools.bank;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.tools.CommandSessions;
 import io.quorate.tools.bank.BankConfig.Isolation;
 import io.quorate.tools.bank.BankConfig.TransactionMode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /// Connections of one transaction mode: a HikariCP pool for each node. A node whose connection failed
 /// is left out for a moment, so that its clients go to the others.
@@ -36,7 +39,7 @@ final class Pools implements AutoCloseable {
     private static HikariDataSource open(
             String url, @Nullable TransactionMode mode, Isolation isolation, int clients) {
         HikariConfig config = new HikariConfig();
-        config.setJdbcUrl(url);
+        config.setDataSource(connectionsTo(url));
         config.setMaximumPoolSize(clients);
         config.setMinimumIdle(0);
         config.setConnectionTimeout(CONNECTION_TIMEOUT_MILLIS);
@@ -48,6 +51,19 @@ final class Pools implements AutoCloseable {
         config.setIsolateInternalQueries(true);
         config.setAutoCommit(false);
         return new HikariDataSource(config);
+    }
+
+    private static PGSimpleDataSource connectionsTo(String url) {
+        return new PGSimpleDataSource() {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            public Connection getConnection() throws SQLException {
+                Properties defaults = new Properties();
+                defaults.setProperty("loginTimeout", Integer.toString(getLoginTimeout()));
+                return CommandSessions.openForWorkload(url, defaults);
+            }
+        };
     }
 
     /// The number of some node that is not known to be down; of any if all are.

@@ -1,14 +1,15 @@
 package io.quorate.tools.slt;
 
+import io.quorate.tools.CommandSessions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Reader;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -82,7 +83,7 @@ final class SltCampaign {
     }
 
     private void work(String schema) throws IOException, SQLException {
-        try (Connection connection = DriverManager.getConnection(url);
+        try (Connection connection = CommandSessions.open(url, new Properties());
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE SCHEMA " + schema);
             statement.execute("SET search_path = " + schema);

@@ -1,8 +1,8 @@
 package io.quorate.tools.tpcc;
 
+import io.quorate.tools.CommandSessions;
 import java.io.PrintWriter;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class Conditions {
 
     /// Prints a line for each condition, with some keys that break it, and returns whether all hold.
     public static boolean check(String url, PrintWriter out) throws SQLException {
-        return check(DriverManager.getConnection(url), out);
+        return check(CommandSessions.openForWorkload(url), out);
     }
 
     /// As the other, on a connection that it closes.

@@ -1,9 +1,9 @@
 package io.quorate.tools.tpcc;
 
+import io.quorate.tools.CommandSessions;
 import java.io.IOException;
 import java.io.StringReader;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class Loader {
 
     /// Replaces the tables, and returns the number of rows.
     public static long load(String url, Scale scale) throws SQLException, IOException {
-        try (Connection connection = DriverManager.getConnection(url)) {
+        try (Connection connection = CommandSessions.openForWorkload(url)) {
             CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();
             return load(
                     connection, (sql, data) -> copies.copyIn(sql, new StringReader(data)), scale);

@@ -1,7 +1,7 @@
 package io.quorate.tools.tpcc;
 
+import io.quorate.tools.CommandSessions;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -16,7 +16,7 @@ final class Session implements AutoCloseable {
     private final Map<String, PreparedStatement> statements = new HashMap<>();
 
     Session(String url) throws SQLException {
-        this(DriverManager.getConnection(url));
+        this(CommandSessions.openForWorkload(url));
     }
 
     Session(Connection connection) throws SQLException {

@@ -1,8 +1,8 @@
 package io.quorate.tools.tpcc;
 
+import io.quorate.tools.CommandSessions;
 import io.quorate.tools.bank.SqlStates;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,7 +34,7 @@ public final class Terminal implements AutoCloseable {
     ///
     /// @param number from 0
     public Terminal(String url, Scale scale, int number, long seed) throws SQLException {
-        this(DriverManager.getConnection(url), scale, number, seed);
+        this(CommandSessions.openForWorkload(url), scale, number, seed);
     }
 
     /// Takes over a connection, and closes it in the end.

@@ -73,7 +73,7 @@ final class KillLoopTest {
     private void restart(NodeProcesses nodes, int victim) {
         long start = System.nanoTime();
         nodes.restart(victim);
-        JdbcUrls.awaitRow(nodes.urls().get(victim), "SELECT id FROM counter", READY_SECONDS);
+        JdbcUrls.awaitRow(nodes.urls().get(victim), "SELECT id FROM public.counter", READY_SECONDS);
         restartMillis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
     }
 

@@ -1,10 +1,11 @@
 package io.quorate.tools.bank.cluster;
 
+import io.quorate.tools.CommandSessions;
 import io.quorate.tools.ConnectionUrl;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -35,12 +36,19 @@ public final class JdbcUrls {
                 .toList();
     }
 
-    /// Waits until the node behind the URL answers the query with at least one row.
+    /// Waits until the node behind the URL answers the query with at least one row. The query
+    /// must name the schema of a table.
     public static void awaitRow(String url, String query, long withinSeconds) {
+        awaitRow(url, () -> CommandSessions.open(url, new Properties()), query, withinSeconds);
+    }
+
+    /// Waits for a row on the connections that the opener makes to the URL.
+    public static void awaitRow(
+            String url, CommandSessions.Opener opener, String query, long withinSeconds) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(withinSeconds);
         String last = "it answers without the row";
         while (System.nanoTime() < deadline) {
-            try (Connection connection = DriverManager.getConnection(url);
+            try (Connection connection = opener.open();
                     var statement = connection.createStatement();
                     var rows = statement.executeQuery(query)) {
                 if (rows.next()) {

@@ -61,7 +61,7 @@ class SubscriberKillTest {
                     nodes.restart(cycle % NODES);
                     JdbcUrls.awaitRow(
                             nodes.urls().get(cycle % NODES),
-                            "SELECT id FROM account",
+                            "SELECT id FROM public.account",
                             READY_SECONDS);
                 }
             } finally {
