@@ -26,9 +26,10 @@ public record JdbcConnector(Env env) implements Publisher.Connector {
             Pattern.compile("(?i).*(?:-c\\s*|--)timezone=(\\S+).*");
 
     /// Settings that `options` may override. Without `row_security`, a policy would silently shorten the copy. PostgreSQL
-    /// overestimates the query for the published tables, and would compile it for much longer than it runs.
+    /// overestimates the query for the published tables, and would compile it for much longer than it runs. The
+    /// database's owner may have stored a `role`.
     private static final String DEFAULTS =
-            "-c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c lock_timeout=0 -c row_security=off -c jit=off ";
+            "-c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c lock_timeout=0 -c row_security=off -c jit=off -c role=none ";
 
     /// Settings on which the text of values and statements depends.
     private static final String FORMATS =

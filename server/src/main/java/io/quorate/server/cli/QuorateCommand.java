@@ -69,6 +69,11 @@ public final class QuorateCommand {
         return commandLine().setOut(out).execute(arguments);
     }
 
+    /// Runs the command, prints its report to `out` and its errors to `errors`, and returns its exit status.
+    public static int run(PrintWriter out, PrintWriter errors, String... arguments) {
+        return commandLine().setOut(out).setErr(errors).execute(arguments);
+    }
+
     static CommandLine commandLine() {
         return commandLine(System.getenv());
     }

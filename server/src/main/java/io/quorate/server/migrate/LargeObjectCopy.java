@@ -27,7 +27,7 @@ final class LargeObjectCopy {
                 format('ALTER LARGE OBJECT %s OWNER TO %s;', oid, lomowner::regrole),
                 'COMMENT ON LARGE OBJECT ' || oid || ' IS ' || quote_literal(obj_description(oid, 'pg_largeobject')) || ';',
                 CASE WHEN lomacl IS NOT NULL THEN format('REVOKE ALL ON LARGE OBJECT %s FROM %s;', oid, lomowner::regrole) END,
-                (SELECT string_agg(format('SET LOCAL ROLE %s; GRANT %s ON LARGE OBJECT %s TO %s %s; RESET ROLE;',
+                (SELECT string_agg(format('SET LOCAL ROLE %s; GRANT %s ON LARGE OBJECT %s TO %s %s; SET LOCAL ROLE NONE;',
                     grantor::regrole, privilege_type, oid, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
                     CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END), '' ORDER BY grantor <> lomowner, ordinality)
                  FROM aclexplode(CASE WHEN cardinality(lomacl) > 0 THEN lomacl END) WITH ORDINALITY)),

@@ -55,14 +55,18 @@ record LastStatements(List<String> statements) {
                         .statements());
     }
 
-    /// The views' queries run under the database's settings. One that fails causes a warning.
+    /// The views' queries run as their owners, under the database's settings. One that fails causes a warning.
     void refreshViews(SqlClient target, Consumer<String> out) throws SQLException {
         for (String statement :
                 statements.stream().filter(each -> each.startsWith(REFRESH)).toList()) {
             String view = statement.substring(REFRESH.length());
             out.accept("Refreshing " + view);
             target.beginAsSubscriber();
-            target.execute("SET LOCAL search_path TO DEFAULT; SET LOCAL row_security = on");
+            target.execute(
+                    """
+                    SELECT set_config(name, '', true) FROM pg_settings WHERE name = 'restrict_nonsystem_relation_kind';
+                    SET LOCAL row_security = on; SET LOCAL search_path TO DEFAULT
+                    """);
             SQLException failure = target.attempt(statement);
             target.execute("COMMIT");
             if (failure != null) {

@@ -227,7 +227,7 @@ public final class Migration {
         }
         List<SourceTable> tables = SourceTable.shared(move.from(), move.to());
         for (SourceTable table : tables) {
-            if (move.to().exists("SELECT 1 FROM ONLY " + table.sqlName())) {
+            if (table.hasRowsIn(move.to())) {
                 throw new IllegalStateException(
                         table.name()
                                 + " has rows in the target; drop that database to start again");

@@ -208,7 +208,7 @@ final class Replication {
                         ? "DELETE FROM ONLY %1$s WHERE ctid IN (SELECT ctid FROM ONLY %1$s LIMIT %2$d)"
                                 .formatted(table.sqlName(), DELETED_ROWS_MAX)
                         : "TRUNCATE ONLY " + table.sqlName();
-        while (target.exists("SELECT 1 FROM ONLY " + table.sqlName())) {
+        while (table.hasRowsIn(target)) {
             target.beginAsSubscriber();
             target.execute(statement + "; COMMIT");
         }

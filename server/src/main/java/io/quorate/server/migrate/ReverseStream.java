@@ -1,9 +1,12 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.side.DatabaseSetting;
+import io.quorate.server.migrate.side.OwnersCode;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
 import io.quorate.server.migrate.side.StreamProbe;
 import io.quorate.server.migrate.side.SubscriberConnection;
+import io.quorate.server.migrate.side.TableReads;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +95,14 @@ record ReverseStream(Move move) {
                     "the stream would fire the source's trigger %s; make it an ordinary one with ALTER TABLE ... ENABLE TRIGGER"
                             .formatted(trigger));
         }
+        if (new DatabaseSetting("role").read(from, from.value("SELECT current_database()"))
+                != null) {
+            obstacles.add(
+                    "the stream would write as the role that the source's database sets; run ALTER DATABASE ... RESET role");
+        }
+        if (!from.isQuorate() && (!appliesAsOwners(from) || from.exists(CLOSED_TO_OWNER))) {
+            obstacles.addAll(OwnersCode.inWrites(from));
+        }
         List<List<String>> forbidden = from.rows(FORBIDDEN_CHANGES);
         Set<List<String>> granted =
                 forbidden.isEmpty() ? Set.of() : Set.copyOf(to.rows(GRANTED_CHANGES));
@@ -176,11 +187,16 @@ record ReverseStream(Move move) {
 
     /// PostgreSQL finds a row by all its columns only if their types can be compared.
     private boolean hasEquality(SourceTable table) throws SQLException {
-        move.from().execute("BEGIN");
-        SQLException failure =
-                move.from().attempt("SELECT DISTINCT * FROM ONLY " + table.sqlName() + " LIMIT 0");
-        move.from().execute("COMMIT");
-        return failure == null;
+        String query = "SELECT DISTINCT * FROM ONLY " + table.sqlName() + " LIMIT 0";
+        try {
+            TableReads.run(move.from(), List.of(table.sqlName()), query, move.from()::rows);
+            return true;
+        } catch (SQLException failure) {
+            if (!SqlClient.isAboutStatement(failure)) {
+                throw failure;
+            }
+            return false;
+        }
     }
 
     /// Enables the stream, and fails unless a change arrives through it. Does nothing unless it was prepared.
@@ -207,11 +223,11 @@ record ReverseStream(Move move) {
         return replication().exists() && probe().isPending();
     }
 
-    /// Lets the stream write as the source's user if a table's owner cannot. That is not the default, because the code of the owners
-    /// then runs with that user's rights.
+    /// Lets the stream write as the source's user if a table's owner cannot. That is not the default, because the owners' code
+    /// would run with that user's rights. [#obstacles] has found none.
     private void chooseWriter() throws SQLException {
         SqlClient from = move.from();
-        if (from.isQuorate() || Integer.parseInt(from.value("SHOW server_version_num")) < 160_000) {
+        if (from.isQuorate() || !appliesAsOwners(from)) {
             return;
         }
         List<String> tables = from.column(CLOSED_TO_OWNER);
@@ -222,6 +238,10 @@ record ReverseStream(Move move) {
                             "The reverse stream writes as the source's user, because it cannot write as the owner of "
                                     + tables.getFirst());
         }
+    }
+
+    private static boolean appliesAsOwners(SqlClient postgres) throws SQLException {
+        return Integer.parseInt(postgres.value("SHOW server_version_num")) >= 160_000;
     }
 
     void drop() throws SQLException {

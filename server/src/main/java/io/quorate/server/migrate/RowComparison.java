@@ -5,6 +5,7 @@ import io.quorate.server.migrate.rows.ChangedKeys;
 import io.quorate.server.migrate.rows.RowKey;
 import io.quorate.server.migrate.rows.TableComparison;
 import io.quorate.server.migrate.side.Checksum;
+import io.quorate.server.migrate.side.OwnersCode;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
 import java.sql.SQLException;
@@ -179,8 +180,7 @@ final class RowComparison {
             }
         }
         for (SourceTable table : surplus.values()) {
-            if (related.contains(table.oid())
-                    && target.exists("SELECT 1 FROM ONLY " + table.sqlName())) {
+            if (related.contains(table.oid()) && table.hasRowsIn(target)) {
                 different.add(table.name());
                 sides.out()
                         .accept(
@@ -287,6 +287,7 @@ final class RowComparison {
     private void replaceRows(SourceTable table) throws SQLException {
         sides.out().accept("Copying " + table.name());
         SqlClient target = sides.target();
+        OwnersCode.requireNoneInWrites(target, table);
         String emptying = table.isReferencedIn(target) ? "DELETE FROM ONLY " : "TRUNCATE ONLY ";
         target.beginAsSubscriber();
         target.execute(emptying + table.sqlName());

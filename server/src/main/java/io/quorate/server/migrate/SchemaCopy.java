@@ -148,6 +148,7 @@ final class SchemaCopy {
             }
         }
         try (SqlClient client = target.connect(name)) {
+            client.allowViews();
             String user = client.value("SELECT session_user");
             for (int i = 1; i < statements.size(); i++) {
                 Matcher setting = Dump.ON_DATABASE.matcher(statements.get(i));

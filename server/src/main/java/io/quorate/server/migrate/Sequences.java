@@ -2,6 +2,7 @@ package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
+import io.quorate.server.migrate.side.TableReads;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,17 +40,15 @@ final class Sequences {
         List<String> names = names(side);
         List<List<String>> sequences = new ArrayList<>();
         for (int from = 0; from < names.size(); from += SEQUENCES_PER_QUERY) {
-            sequences.addAll(
-                    side.rows(
-                            names
-                                    .subList(
-                                            from,
-                                            Math.min(names.size(), from + SEQUENCES_PER_QUERY))
-                                    .stream()
-                                    .map(name ->
-                                            "SELECT %s, last_value, is_called::text FROM %s"
-                                                    .formatted(SqlClient.literal(name), name))
-                                    .collect(Collectors.joining(" UNION ALL "))));
+            List<String> batch =
+                    names.subList(from, Math.min(names.size(), from + SEQUENCES_PER_QUERY));
+            String query =
+                    batch.stream()
+                            .map(name ->
+                                    "SELECT %s, last_value, is_called::text FROM %s"
+                                            .formatted(SqlClient.literal(name), name))
+                            .collect(Collectors.joining(" UNION ALL "));
+            sequences.addAll(TableReads.run(side, batch, query, side::rows));
         }
         return sequences;
     }

@@ -3,6 +3,7 @@ package io.quorate.server.migrate;
 import io.quorate.server.migrate.Findings.Kind;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
+import io.quorate.server.migrate.side.TableReads;
 import java.sql.SQLException;
 import java.util.List;
 
@@ -130,12 +131,14 @@ final class SourceChecks {
                             SELECT format('tablespace %I', spcname) FROM pg_tablespace WHERE oid IN (SELECT reltablespace FROM relation)
                             """));
 
-    /// For each table with values out of line, a query for its rows above the limit. Text stands in for the stored size.
+    /// For each table with values out of line, a query for its rows above a limit, which is to be appended.
+    /// Text stands in for the stored size. `format` takes it from the output function, where a cast could be a user's.
     private static final String LARGE_ROWS =
             """
-            SELECT name, format('SELECT 1 FROM ONLY %s WHERE %s > ?', name, string_agg(format(
-                CASE WHEN 'bytea'::regtype IN (atttypid, typbasetype) THEN '2 * coalesce(octet_length(%I::bytea), 0::int8)'
-                    ELSE 'coalesce(octet_length(%I::text), 0::int8)' END, attname), ' + '))
+            SELECT name, format('SELECT 1 FROM ONLY %s WHERE %s > ', name, string_agg(format(
+                CASE WHEN 'bytea'::regtype IN (atttypid, typbasetype) THEN '2 * coalesce(octet_length(%I), 0::int8)'
+                    WHEN atttypid IN ('text'::regtype, 'varchar'::regtype) THEN 'coalesce(octet_length(%I), 0::int8)'
+                    ELSE 'octet_length(format(''%%s'', %I))::int8' END, attname), ' + '))
             FROM relation r JOIN pg_attribute ON attrelid = r.oid JOIN pg_type t ON t.oid = atttypid
             WHERE relkind = 'r' AND attlen = -1 AND pg_relation_size(reltoastrelid) > 0 GROUP BY name
             """;
@@ -165,10 +168,10 @@ final class SourceChecks {
         }
         for (List<String> table : source.rows(SourceTable.RELATIONS + LARGE_ROWS)) {
             try {
-                if (!source.exists(table.get(1), USUAL_ROW_BYTES_MAX)) {
+                if (!TableReads.exists(source, table.get(0), table.get(1) + USUAL_ROW_BYTES_MAX)) {
                     continue;
                 }
-                if (source.exists(table.get(1), ROW_BYTES_MAX)) {
+                if (TableReads.exists(source, table.get(0), table.get(1) + ROW_BYTES_MAX)) {
                     findings.add(
                             Kind.BLOCKER, "a row is larger than 256 MiB as text", table.get(0));
                 } else {

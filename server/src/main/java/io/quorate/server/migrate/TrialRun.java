@@ -76,7 +76,7 @@ final class TrialRun {
             try (SqlClient from = source.connect();
                     SqlClient to = scratch.connect(DATABASE)) {
                 new ServerSettings(source, from).store(to, DATABASE, findings);
-                checkBodies(schema, to);
+                checkBodies(schema, scratch);
                 for (SourceTable table : SourceTable.shared(from, to)) {
                     copySample(table, scratch);
                 }
@@ -107,10 +107,23 @@ final class TrialRun {
     }
 
     /// A dump creates routines without checking their bodies. A body may rely on its caller's `search_path` and temporary tables.
-    private void checkBodies(Dump schema, SqlClient to) throws SQLException {
-        to.execute("RESET search_path; SET check_function_bodies = on");
-        to.execute(
-                "SELECT set_config('search_path', concat_ws(', ', nullif(current_setting('search_path'), ''), string_agg(quote_ident(nspname), ', ')), false) FROM pg_namespace WHERE nspname !~ '^pg_'");
+    /// The path that this needs has users' schemas, so its connection serves nothing else.
+    private void checkBodies(Dump schema, Target scratch) throws SQLException {
+        try (SqlClient to = scratch.connect(DATABASE)) {
+            String schemas =
+                    to.value(
+                            "SELECT string_agg(quote_ident(nspname), ', ') FROM pg_namespace WHERE nspname !~ '^pg_'");
+            to.allowViews();
+            to.execute("RESET search_path; SET check_function_bodies = on");
+            String path = to.value("SHOW search_path");
+            to.rows(
+                    "SELECT pg_catalog.set_config('search_path', ?, false)",
+                    path.isEmpty() ? schemas : path + ", " + schemas);
+            replaceRoutines(schema, to);
+        }
+    }
+
+    private void replaceRoutines(Dump schema, SqlClient to) throws SQLException {
         for (String statement : schema.statements()) {
             if (statement.startsWith("CREATE FUNCTION ")
                     || statement.startsWith("CREATE PROCEDURE ")) {
@@ -128,20 +141,6 @@ final class TrialRun {
         }
     }
 
-    /// Writes as the table's owner, who like a subscription is limited only in the routines that it may call.
-    private static void beginAsOwner(SourceTable table, SqlClient to) throws SQLException {
-        List<String> names =
-                to.rows(
-                                "SELECT relowner::regrole, relnamespace::regnamespace FROM pg_class WHERE oid = ?::regclass",
-                                table.sqlName())
-                        .getFirst();
-        to.execute(
-                "GRANT USAGE ON SCHEMA %2$s TO %1$s; GRANT INSERT ON %3$s TO %1$s; ALTER TABLE %3$s NO FORCE ROW LEVEL SECURITY"
-                        .formatted(names.get(0), names.get(1), table.sqlName()));
-        to.beginAsSubscriber();
-        to.execute("SET LOCAL ROLE " + names.get(0));
-    }
-
     private void copySample(SourceTable table, Target scratch)
             throws SQLException, InterruptedException {
         String sample =
@@ -153,13 +152,9 @@ final class TrialRun {
                 SqlClient to = scratch.connect(DATABASE)) {
             // Each reading must find the same sample.
             from.execute(
-                    "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; SELECT set_config(name, '0', true) FROM pg_settings WHERE name = 'max_parallel_workers_per_gather'");
+                    "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT set_config(name, '0', true) FROM pg_settings WHERE name = 'max_parallel_workers_per_gather'");
             from.execute("SET LOCAL enable_indexonlyscan = off");
-            if (table.streaming() == SourceTable.Streaming.NONE) {
-                to.beginAsSubscriber();
-            } else {
-                beginAsOwner(table, to);
-            }
+            to.beginAsSubscriber();
             table.copy(from, to, sample);
             to.execute("COMMIT");
             if (!consent.acceptsRowsOf(table)) {

@@ -19,7 +19,8 @@ import org.postgresql.copy.CopyOut;
 /// @param version changes when the table is replaced or rewritten, or a column is
 /// @param writtenColumns those that are not generated
 /// @param key the columns of the replica identity or the primary key; without those, all written columns
-/// @param hasKeyLookup whether an index finds rows by the key with the built-in `=`
+/// @param hasKeyLookup whether an index finds rows by the key with the built-in `=`. An implicit cast of an
+///     enum would take part in the choice of the operator
 public record SourceTable(
         String oid,
         String name,
@@ -60,7 +61,8 @@ public record SourceTable(
                     SELECT r.oid, name, nspname, relname, relfilenode, relpersistence, relreplident,
                         (r.oid IN (SELECT indrelid FROM pg_index WHERE indisunique OR indisexclusion))::text,
                         attname, concat_ws(' ', attnum, atttypid), attgenerated, (attnum::text = ANY ((string_to_array(indkey::text, ' '))[1:indnkeyatts]))::text,
-                        (t.typtype = 'e' OR (b.typnamespace = 'pg_catalog'::regnamespace AND b.typname !~ '^(reg|_)'))::text
+                        ((t.typtype = 'e' AND NOT EXISTS (SELECT FROM pg_cast WHERE castsource = t.oid AND castcontext = 'i'))
+                            OR (b.typnamespace = 'pg_catalog'::regnamespace AND b.typname !~ '^(reg|_)'))::text
                     FROM relation r
                     LEFT JOIN pg_index ON indrelid = r.oid AND indimmediate AND indisvalid
                         AND CASE relreplident WHEN 'i' THEN indisreplident ELSE indisprimary END
@@ -188,20 +190,23 @@ public record SourceTable(
     /// @param clause follows FROM
     public void read(SqlClient side, List<String> selected, String clause, Consumer<byte[]> lines)
             throws SQLException {
-        CopyOut rows = copyOut(side, selected, clause);
         ByteWriter line = new ByteWriter();
-        for (byte[] bytes = rows.readFromCopy(); bytes != null; bytes = rows.readFromCopy()) {
-            int start = 0;
-            for (int i = 0; i < bytes.length; i++) {
-                if (bytes[i] == '\n') {
-                    line.putRaw(bytes, start, i - start);
-                    lines.accept(line.toSlice().toByteArray());
-                    line.truncate(0);
-                    start = i + 1;
-                }
-            }
-            line.putRaw(bytes, start, bytes.length - start);
-        }
+        copyOut(
+                side,
+                selected,
+                clause,
+                bytes -> {
+                    int start = 0;
+                    for (int i = 0; i < bytes.length; i++) {
+                        if (bytes[i] == '\n') {
+                            line.putRaw(bytes, start, i - start);
+                            lines.accept(line.toSlice().toByteArray());
+                            line.truncate(0);
+                            start = i + 1;
+                        }
+                    }
+                    line.putRaw(bytes, start, bytes.length - start);
+                });
     }
 
     /// Adds the source's rows to the target. After a failure, neither connection is usable.
@@ -209,10 +214,7 @@ public record SourceTable(
         String list =
                 writtenColumns.isEmpty() ? "" : "(" + SqlClient.identifiers(writtenColumns) + ")";
         CopyIn sink = target.copies().copyIn("COPY %s %s FROM STDIN".formatted(sqlName, list));
-        CopyOut rows = copyOut(source, writtenColumns, clause);
-        for (byte[] bytes = rows.readFromCopy(); bytes != null; bytes = rows.readFromCopy()) {
-            sink.writeToCopy(bytes, 0, bytes.length);
-        }
+        copyOut(source, writtenColumns, clause, bytes -> sink.writeToCopy(bytes, 0, bytes.length));
         sink.endCopy();
     }
 
@@ -224,11 +226,29 @@ public record SourceTable(
                 sqlName);
     }
 
-    private CopyOut copyOut(SqlClient side, List<String> selected, String clause)
+    public boolean hasRowsIn(SqlClient side) throws SQLException {
+        return TableReads.exists(side, sqlName, "SELECT 1 FROM ONLY " + sqlName);
+    }
+
+    private interface ChunkSink {
+        void accept(byte[] chunk) throws SQLException;
+    }
+
+    private void copyOut(SqlClient side, List<String> selected, String clause, ChunkSink sink)
             throws SQLException {
-        return side.copies()
-                .copyOut(
-                        "COPY (SELECT %s FROM ONLY %s %s) TO STDOUT"
-                                .formatted(SqlClient.identifiers(selected), sqlName, clause));
+        TableReads.run(
+                side,
+                List.of(sqlName),
+                "SELECT %s FROM ONLY %s %s"
+                        .formatted(SqlClient.identifiers(selected), sqlName, clause),
+                query -> {
+                    CopyOut rows = side.copyOut(query);
+                    for (byte[] bytes = rows.readFromCopy();
+                            bytes != null;
+                            bytes = rows.readFromCopy()) {
+                        sink.accept(bytes);
+                    }
+                    return rows.getHandledRowCount();
+                });
     }
 }

@@ -20,12 +20,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
+import org.postgresql.copy.CopyOut;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
 import org.postgresql.replication.PGReplicationStream;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
 /// A connection to either side. Its settings give a value the same text on both, whatever the defaults of the role and
 /// the database are. Row security fails a query instead of hiding rows.
+///
+/// No user's code runs with the connection's privileges. [CommandSessions] fixes what names mean, and
+/// users' views are refused. Quorate runs all other code as its owner. In PostgreSQL, [TableReads]
+/// does that for queries, and [OwnersCode] refuses the remaining cases.
 public final class SqlClient implements AutoCloseable {
     public static final String APPLICATION = MigrationNames.APPLICATION;
 
@@ -35,16 +42,22 @@ public final class SqlClient implements AutoCloseable {
             SET row_security = off; SET default_transaction_read_only = off; SET quorate_migrate.maintenance = on;
             SET default_transaction_isolation = 'read committed';
             SET TimeZone = 'UTC'; SET IntervalStyle = postgres; SET extra_float_digits = 3; SET bytea_output = hex;
-            SET lc_monetary = 'C'; SET client_min_messages = notice;
+            SET lc_monetary = 'C'; SET client_min_messages = notice; SET quorate_migrate.code_as_owner = on;
             SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout');
             SELECT set_config(name, 'leader', false) FROM pg_settings WHERE name = 'read_consistency'
             """;
+
+    /// PostgreSQL has the setting from 15.8 and 16.4 on.
+    private static final String RESTRICT_RELATIONS =
+            "SELECT set_config(name, '%s', false) FROM pg_settings WHERE name = 'restrict_nonsystem_relation_kind'";
 
     private final Connection connection;
 
     /// Whether the server ends this session when the command stalls.
     private final boolean hasLease;
 
+    private @Nullable CopyOut lastCopy;
+    private boolean isQuorate;
     private boolean isInSnapshot;
     private boolean isInLongTransaction;
 
@@ -60,6 +73,8 @@ public final class SqlClient implements AutoCloseable {
         properties.putIfAbsent("tcpKeepAlive", "true");
         // Otherwise the driver itself would send a SET after the login.
         properties.putIfAbsent("assumeMinServerVersion", "15");
+        // A user's function could replace a named statement, and no rollback would undo that.
+        properties.setProperty("prepareThreshold", "0");
         // The server, not the driver, divides a text into statements.
         properties.setProperty(
                 "preferQueryMode",
@@ -71,6 +86,11 @@ public final class SqlClient implements AutoCloseable {
         SqlClient client = new SqlClient(connection, lockWaitMillis > 0);
         try {
             client.execute("SET lock_timeout = " + lockWaitMillis + "; " + SETTINGS);
+            client.execute(RESTRICT_RELATIONS.formatted("view, foreign-table"));
+            client.isQuorate = client.exists("SELECT 1 WHERE version() LIKE '%(Quorate %'");
+            if (!client.isQuorate) {
+                OwnersCode.requireNoEventTrigger(client);
+            }
             if (client.hasLease) {
                 client.execute(LockLease.OF_SESSION);
             }
@@ -147,7 +167,9 @@ public final class SqlClient implements AutoCloseable {
         // Quorate takes the snapshot at the first read of a relation.
         String read = isQuorate() ? "SELECT count(*) FROM pg_database" : "SELECT 1";
         execute(
-                "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL idle_in_transaction_session_timeout = 0; "
+                "BEGIN ISOLATION LEVEL REPEATABLE READ"
+                        + (isQuorate ? ", READ ONLY" : "")
+                        + "; SET LOCAL idle_in_transaction_session_timeout = 0; "
                         + read
                         + "; SAVEPOINT unlocked");
         isInSnapshot = true;
@@ -203,8 +225,30 @@ public final class SqlClient implements AutoCloseable {
                 .collect(Collectors.toMap(List::getFirst, List::getLast));
     }
 
-    public boolean isQuorate() throws SQLException {
-        return hasRelation("quorate_internal.subscriptions");
+    public boolean isQuorate() {
+        return isQuorate;
+    }
+
+    /// Lets statements use users' views, until a rollback or the end of the session. Only for
+    /// statements that define objects, or that run the views as their owner.
+    public void allowViews() throws SQLException {
+        execute(RESTRICT_RELATIONS.formatted(""));
+    }
+
+    boolean isInTransaction() throws SQLException {
+        return connection.unwrap(BaseConnection.class).getTransactionState()
+                != TransactionState.IDLE;
+    }
+
+    CopyOut copyOut(String query) throws SQLException {
+        CopyOut rows = copies().copyOut("COPY (" + query + ") TO STDOUT");
+        lastCopy = rows;
+        return rows;
+    }
+
+    /// Whether a [#copyOut] has rows left, so that the connection takes no other statement.
+    boolean isCopying() {
+        return lastCopy != null && lastCopy.isActive();
     }
 
     public boolean readsPasswords() throws SQLException {

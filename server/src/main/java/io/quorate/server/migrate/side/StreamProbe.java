@@ -18,9 +18,14 @@ public record StreamProbe(Tasks tasks, SqlClient publisher, SqlClient subscriber
     /// PostgreSQL may wait five seconds before it starts a worker.
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
-    /// Whether [#send] has begun, and its row has not been seen.
+    /// Whether [#send] has begun, and its row has not been seen. A table in another role's schema of
+    /// the same name does not count, since an insert would run that role's code.
     public boolean isPending() throws SQLException {
-        return publisher.hasRelation(table());
+        return publisher.hasRelation(table())
+                && !publisher.exists(
+                        "SELECT 1 FROM pg_namespace WHERE nspname = ? AND "
+                                + OwnersCode.isWeaker("nspowner"),
+                        name);
     }
 
     /// Enables the subscription, and tells whether a row arrives through it. After a failure the tables stay, since the stream

@@ -59,6 +59,8 @@ import io.quorate.sql.session.state.RowPrefixes;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionPositions;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.stored.CommandCode;
+import io.quorate.sql.session.stored.StoredCode;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.StandbyGuard;
 import io.quorate.sql.session.transaction.UndoLog;
@@ -206,6 +208,12 @@ final class SessionParts implements AutoCloseable {
                                 plans,
                                 session,
                                 memory));
+        CommandCode commands =
+                new CommandCode(
+                        new StoredCode(
+                                session,
+                                services.planning().binder(),
+                                services.planning().planner()));
         SessionRoutines routines =
                 new SessionRoutines(
                         services.env(), session, libraries(services, session, this::runner));
@@ -234,7 +242,9 @@ final class SessionParts implements AutoCloseable {
                         systemViews(services, session, named, cursors),
                         this::bodies,
                         routines,
-                        new SessionTriggers(session, routines, services.planning().binder()));
+                        new SessionTriggers(
+                                session, routines, services.planning().binder(), commands),
+                        commands);
         runner =
                 new StatementRunner(
                         functions,

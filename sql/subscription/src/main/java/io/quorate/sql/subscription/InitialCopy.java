@@ -125,12 +125,11 @@ record InitialCopy(Attempt attempt, Job job) {
         }
         try {
             List<ColumnDescriptor> columns = RemoteTable.assigned(item.remote().columns(), table);
-            String query =
-                    item.remote().select(columns.stream().map(ColumnDescriptor::name).toList());
+            String copy = item.remote().copy(columns.stream().map(ColumnDescriptor::name).toList());
             session.copy(
                     SubscribedTable.of(table, schema),
                     columns,
-                    unlockingAtEnd(reader.copy("COPY (" + query + ") TO STDOUT"), source));
+                    unlockingAtEnd(reader.copy(copy), source));
             session.commit(
                     attempt.subscription().oid(),
                     rows -> {

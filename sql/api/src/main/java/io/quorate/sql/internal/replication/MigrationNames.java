@@ -18,6 +18,10 @@ public final class MigrationNames {
     /// The setting by which a session that a superuser has opened may change the rows of a standby.
     public static final String MAINTENANCE_SETTING = "quorate_migrate.maintenance";
 
+    /// The setting by which a superuser's session runs routines, triggers and the
+    /// expressions of COPY FROM as their owners.
+    public static final String CODE_AS_OWNER_SETTING = "quorate_migrate.code_as_owner";
+
     /// The setting by which `pg_sequences` shows the positions that are logged ahead. Reading the exact ones takes each
     /// sequence from its owner.
     public static final String LOGGED_SEQUENCES_SETTING = "quorate_migrate.logged_sequences";

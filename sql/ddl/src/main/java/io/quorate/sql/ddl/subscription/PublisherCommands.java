@@ -25,15 +25,29 @@ import org.jspecify.annotations.Nullable;
 
 /// The queries and commands that a subscription sends to its publisher.
 public record PublisherCommands(Publisher publisher) {
+    /// @param isPlain whether COPY can read it without a query
     /// @param filter the condition on its rows
     public record Table(
             String schema,
             String name,
             boolean isPartitioned,
+            boolean isPlain,
             List<String> columns,
             String filter) {
-        /// The query for some columns of the published rows.
-        public String select(List<String> wanted) {
+        /// The statement that copies some columns of the published rows. It avoids a query where it
+        /// can, because PostgreSQL's planner calls the functions of a table's indexes as the reader.
+        public String copy(List<String> wanted) {
+            if (!isPlain || (wanted.isEmpty() && !columns.isEmpty())) {
+                return "COPY (" + select(wanted) + ") TO STDOUT";
+            }
+            return "COPY %s.%s %s TO STDOUT"
+                    .formatted(
+                            quoted(schema),
+                            quoted(name),
+                            wanted.isEmpty() ? "" : "(" + quoted(wanted) + ")");
+        }
+
+        private String select(List<String> wanted) {
             return "SELECT %s FROM %s%s.%s WHERE %s"
                     .formatted(
                             quoted(wanted),
@@ -97,7 +111,7 @@ public record PublisherCommands(Publisher publisher) {
         covered AS MATERIALIZED (
             SELECT p.oid FROM published p, pg_partition_ancestors(p.oid) a (relid), published r
             WHERE p.relispartition AND r.oid = a.relid::oid AND r.oid <> p.oid)
-        SELECT p.schemaname, p.tablename, p.relkind, p.pubname, p.rowfilter, a.attname FROM published p
+        SELECT p.schemaname, p.tablename, p.relkind, p.pubname, p.rowfilter, a.attname, a.attgenerated FROM published p
         LEFT JOIN pg_attribute a ON a.attrelid = p.oid AND a.attname = ANY (p.attnames)
             AND (a.attgenerated = '' OR (p.pubname, p.oid, a.attnum) IN (SELECT * FROM listed))
         WHERE p.oid NOT IN (SELECT oid FROM covered)
@@ -127,6 +141,11 @@ public record PublisherCommands(Publisher publisher) {
                 text(first, 0),
                 text(first, 1),
                 text(first, 2).equals("p"),
+                text(first, 2).equals("r")
+                        && filters.contains("(true)")
+                        && rows.stream()
+                                .allMatch(row ->
+                                        Objects.requireNonNullElse(row.get(6), "").isEmpty()),
                 columns.values().iterator().next(),
                 String.join(" OR ", filters));
     }
@@ -187,10 +206,19 @@ public record PublisherCommands(Publisher publisher) {
     /// then look empty.
     public void lock(Table table) {
         publisher.query(LockLease.OF_TRANSACTION);
-        publisher.query(table.select(List.of()) + " LIMIT 0");
-        if (publisher
-                .query("SELECT 1 FROM pg_proc WHERE proname = 'pg_relation_filenode'")
-                .isEmpty()) {
+        boolean isPostgres =
+                !publisher
+                        .query("SELECT 1 FROM pg_proc WHERE proname = 'pg_relation_filenode'")
+                        .isEmpty();
+        if (isPostgres && table.isPlain()) {
+            // PREPARE locks the table without planning, and unlike LOCK needs no privilege on all
+            // columns.
+            publisher.query("PREPARE quorate_lock AS " + table.select(List.of()));
+            publisher.query("DEALLOCATE quorate_lock");
+        } else {
+            publisher.query(table.select(List.of()) + " LIMIT 0");
+        }
+        if (!isPostgres) {
             return;
         }
         // The cast and the functions read the newest catalog, and the query that of the snapshot.

@@ -37,6 +37,7 @@ import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.stored.CommandCode;
 import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.VisibleSchema;
 import java.util.ArrayList;
@@ -63,23 +64,30 @@ public final class CopyStatements {
         visibleSchema = session.transactions().visibleSchema();
     }
 
-    public Portal.Outcome run(UtilityStatement.Copy copy, StatementContext context) {
+    public Portal.Outcome run(
+            UtilityStatement.Copy copy, StatementContext context, CommandCode commands) {
         if (!(copy.end() instanceof UtilityStatement.CopyEnd.Client)) {
             throw DdlErrors.unsupported(
                     "COPY with a file or program on the server", copy.position());
         }
         CopyOptions options = CopyOptions.of(copy.options(), copy.from());
         return copy.from()
-                ? new Portal.Outcome.CopyIn(from(copy, options, context))
+                ? new Portal.Outcome.CopyIn(from(copy, options, context, commands))
                 : new Portal.Outcome.CopyOut(to(copy, options, context));
     }
 
-    private CopyIn from(UtilityStatement.Copy copy, CopyOptions options, StatementContext parent) {
+    private CopyInSink from(
+            UtilityStatement.Copy copy,
+            CopyOptions options,
+            StatementContext parent,
+            CommandCode commands) {
         if (!(copy.source() instanceof UtilityStatement.CopySource.Table source)) {
             throw new QuorateException(
                     ErrorCode.SYNTAX_ERROR, "COPY query is only allowed with COPY TO");
         }
-        boolean standsAlone = block.takeStandsAlone();
+        boolean runsAsOwner = commands.applies();
+        // An owner's restricted operation must not commit, so the session does that afterwards.
+        boolean standsAlone = block.takeStandsAlone() && !runsAsOwner;
         RowStatement insert =
                 RowStatement.of(schema -> planInsert(targetOf(source, schema), options, schema));
         // The condition is planned later, and may call a routine that needs row locks.
@@ -87,6 +95,9 @@ public final class CopyStatements {
                 runner.inner().admitChild(parent, insert, standsAlone && copy.where() == null);
         Schema schema = context.schema();
         CopyIn.Target target = targetOf(source, schema);
+        if (runsAsOwner) {
+            commands.requireCalls(target.named().oid(), schema, insert.planFor(schema));
+        }
         Expression where = copy.where();
         CompiledPlan filter =
                 where == null
@@ -95,23 +106,26 @@ public final class CopyStatements {
                                 CopyFilter.query(where, target.table(), target.columns()),
                                 schema,
                                 DeclaredParameters.of(target.types()));
-        return new CopyIn(
-                session,
-                jobs,
-                context,
-                target,
-                options,
-                insert.planFor(schema),
-                filter,
-                () -> {
-                    StatementContext again = runner.inner().readmitChild(parent, insert);
-                    if (targetOf(source, again.schema()).table().oid() != target.table().oid()) {
-                        throw SchemaPin.schemaChanged();
-                    }
-                    return new CopyIn.Admitted(again, insert.planFor(again.schema()));
-                },
-                standsAlone ? runner.commits()::commit : () -> {},
-                runner.errors()::visible);
+        CopyIn sink =
+                new CopyIn(
+                        session,
+                        jobs,
+                        context,
+                        target,
+                        options,
+                        insert.planFor(schema),
+                        filter,
+                        () -> {
+                            StatementContext again = runner.inner().readmitChild(parent, insert);
+                            if (targetOf(source, again.schema()).table().oid()
+                                    != target.table().oid()) {
+                                throw SchemaPin.schemaChanged();
+                            }
+                            return new CopyIn.Admitted(again, insert.planFor(again.schema()));
+                        },
+                        standsAlone ? runner.commits()::commit : () -> {},
+                        runner.errors()::visible);
+        return runsAsOwner ? commands.asOwnerOf(target.named().oid(), schema, sink) : sink;
     }
 
     /// Begins the copy of a subscribed table, in text format.

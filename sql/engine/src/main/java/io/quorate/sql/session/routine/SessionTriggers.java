@@ -10,6 +10,7 @@ import io.quorate.sql.function.CallContext;
 import io.quorate.sql.nested.RoutineHost;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.stored.CommandCode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -20,6 +21,7 @@ public final class SessionTriggers {
     private final SessionScope session;
     private final SessionRoutines routines;
     private final Binder binder;
+    private final CommandCode commands;
 
     /// By the oid of their trigger, for `boundIn`.
     private final Map<Long, Evaluator> conditions = new HashMap<>();
@@ -28,7 +30,9 @@ public final class SessionTriggers {
     private int depth;
     private @Nullable TriggerCall firing;
 
-    public SessionTriggers(SessionScope session, SessionRoutines routines, Binder binder) {
+    public SessionTriggers(
+            SessionScope session, SessionRoutines routines, Binder binder, CommandCode commands) {
+        this.commands = commands;
         this.session = session;
         this.routines = routines;
         this.binder = binder;
@@ -55,9 +59,11 @@ public final class SessionTriggers {
                                                                 session.searchPath(),
                                                                 session.format()))
                                                 .bindTriggerCondition(stored, call.table())));
-        return condition.holds(
-                Frame.ofExpressions(context),
-                new @Nullable Object[] {call.oldRow(), call.newRow()});
+        @Nullable Object[] rows = {call.oldRow(), call.newRow()};
+        return commands.run(
+                call.table().oid(),
+                schema,
+                () -> condition.holds(Frame.ofExpressions(context), rows));
     }
 
     public @Nullable Object fire(TriggerCall call, Schema schema, RoutineHost host) {
@@ -65,7 +71,8 @@ public final class SessionTriggers {
         TriggerCall outerCall = firing;
         firing = call;
         try {
-            return routines.callTrigger(host, schema, call);
+            return commands.<@Nullable Object>run(
+                    call.table().oid(), schema, () -> routines.callTrigger(host, schema, call));
         } finally {
             depth = outer;
             firing = outerCall;

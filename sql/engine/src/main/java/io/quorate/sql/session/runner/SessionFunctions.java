@@ -10,6 +10,7 @@ import io.quorate.sql.session.largeobject.SessionLargeObjects;
 import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.routine.SessionTriggers;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.stored.CommandCode;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -29,4 +30,5 @@ public record SessionFunctions(
         Function<Schema, SystemContext> systemViews,
         Supplier<Bodies> bodies,
         SessionRoutines routines,
-        SessionTriggers triggers) {}
+        SessionTriggers triggers,
+        CommandCode commands) {}

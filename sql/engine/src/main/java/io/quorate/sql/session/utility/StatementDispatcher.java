@@ -56,6 +56,7 @@ import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.stored.CommandCode;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.SqlType;
@@ -88,6 +89,7 @@ public final class StatementDispatcher implements ClientStatements {
     private final Explanations explanations;
     private final NodeStatements nodes;
     private final CopyStatements copies;
+    private final CommandCode commands;
     private final CallStatements calls;
     private final DdlAudit audit;
 
@@ -119,6 +121,7 @@ public final class StatementDispatcher implements ClientStatements {
                 new NodeStatements(
                         services.env(), services.meta(), services.schemas(), transactions);
         copies = new CopyStatements(session, planner, runner, services.tools().jobs());
+        commands = functions.commands();
         calls = new CallStatements(functions, planner, runner);
         audit = DdlAudit.attach(session, named);
     }
@@ -344,7 +347,8 @@ public final class StatementDispatcher implements ClientStatements {
                     UtilityStatement.UpgradeCatalog _ ->
                     done(changeSchema(statement, schemaChange(context)));
             case UtilityStatement.AsOf asOf -> snapshots.run(asOf, handle, values);
-            case UtilityStatement.Copy copy -> new UtilityResult.Copy(copies.run(copy, context));
+            case UtilityStatement.Copy copy ->
+                    new UtilityResult.Copy(copies.run(copy, context, commands));
             case UtilityStatement.Explain explain ->
                     explanations.run(explain, handle.settledTypes(), values, context);
             case UtilityStatement.Prepare prepare -> {

@@ -2,6 +2,7 @@ package io.quorate.tests.cluster.migrate;
 
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.server.node.QuorateNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assertions;
@@ -20,6 +21,10 @@ final class LocalNode implements AutoCloseable {
                         NodeFaults.NONE,
                         (_, reason, cause) -> Assertions.fail(reason, cause));
         port = cluster.listen("127.0.0.1", 0, false).getFirst();
+    }
+
+    QuorateNode node() {
+        return cluster.nodes().getFirst();
     }
 
     String url(String database) {
