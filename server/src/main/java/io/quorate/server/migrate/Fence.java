@@ -51,7 +51,8 @@ record Fence(Direction sides, String migration) {
             SourceTable.RELATIONS
                     + """
                     SELECT name FROM relation r WHERE relkind IN ('r', 'p')
-                        AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = r.oid AND tgname = '%s' AND tgenabled = 'O')
+                        AND NOT EXISTS (SELECT FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid JOIN pg_namespace n ON n.oid = pronamespace
+                            WHERE tgrelid = r.oid AND n.nspname = '%s' AND tgenabled = 'O')
                     """
                             .formatted(NAME);
 

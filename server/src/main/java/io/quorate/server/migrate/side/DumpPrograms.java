@@ -41,7 +41,8 @@ public record DumpPrograms(@Nullable Path directory) {
         return new Dump(
                 run("pg_dump", server, arguments).statements().stream()
                         .filter(each ->
-                                !each.startsWith("CREATE TRIGGER " + MigrationNames.FENCE + " "))
+                                !each.endsWith(
+                                        " EXECUTE FUNCTION " + MigrationNames.FENCE + ".refuse()"))
                         .toList());
     }
 

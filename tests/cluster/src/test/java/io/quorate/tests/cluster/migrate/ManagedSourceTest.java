@@ -33,7 +33,7 @@ final class ManagedSourceTest {
             """
             SELECT 1 FROM pg_replication_slots WHERE database = current_database() UNION ALL SELECT 2 FROM pg_publication
             UNION ALL SELECT 3 FROM pg_subscription, pg_database d WHERE d.oid = subdbid AND datname = current_database()
-            UNION ALL SELECT 4 FROM pg_namespace WHERE nspname ~ '^quorate_' AND nspname <> 'quorate_internal'
+            UNION ALL SELECT 4 FROM pg_namespace WHERE nspname ~ '^quorate_' AND nspname NOT IN ('quorate_internal', 'quorate_fence')
             """;
 
     private static final String REFUSED_INDEX =

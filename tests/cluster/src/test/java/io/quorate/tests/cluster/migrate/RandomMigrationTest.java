@@ -307,6 +307,9 @@ final class RandomMigrationTest {
                 program("pg_dump", url)
                         .replaceAll("(?m)^(--|\\\\(un)?restrict).*", "")
                         .split("\n\n+", -1)) {
+            if (paragraph.contains("quorate_fence")) {
+                continue;
+            }
             List<String> own = paragraph.lines().toList();
             own.forEach(line -> lines.add(own.getFirst() + " " + line));
         }

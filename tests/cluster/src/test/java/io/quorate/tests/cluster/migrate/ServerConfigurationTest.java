@@ -129,6 +129,25 @@ final class ServerConfigurationTest {
         migrate(0, "check", "--accept-wider-access");
     }
 
+    @Test
+    void theConfigurationOfAQuorateSourceCountsToo(@TempDir Path data)
+            throws IOException, SQLException {
+        try (LocalNode primary = new LocalNode(data)) {
+            from = primary.url("shop") + "&password=a";
+            for (String statement :
+                    List.of(
+                            "CREATE DATABASE shop",
+                            "CREATE USER app; CREATE USER banned; ALTER ROLE quorate PASSWORD 'a'",
+                            "ALTER SYSTEM SET TimeZone = 'Asia/Tokyo'",
+                            "ALTER SYSTEM SET hba_rules = E'host all banned all reject\\nhost all all 127.0.0.0/8 scram-sha-256\\nhost all all all md5'")) {
+                Sql.execute(primary.url("quorate") + "&password=a", statement);
+            }
+            assertThat(migrate(1, "check"))
+                    .containsPattern("ACCESS: host rules .*\n +banned\n(?! )")
+                    .contains("timezone = Asia/Tokyo");
+        }
+    }
+
     private void configure(String lines) throws IOException {
         Files.writeString(home.resolve("data/postgresql.auto.conf"), lines);
         postgres.restart();

@@ -206,7 +206,7 @@ final class VerifyTest {
                         "WARNING: public.notes",
                         "WARNING: public.g");
 
-        write("DROP ROLE bob");
+        writePastFence("DROP ROLE bob");
         assertThatThrownBy(() -> migration().finish(true)).hasMessageContaining("differ: bob\n");
     }
 
