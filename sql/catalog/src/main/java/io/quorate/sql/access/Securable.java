@@ -196,7 +196,7 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         return Principal.refusal("permission denied for " + noun + " " + name);
     }
 
-    QuorateException notOwned() {
+    public QuorateException notOwned() {
         return Principal.refusal("must be owner of " + noun + " " + name);
     }
 }

@@ -256,14 +256,49 @@ public final class StatementPrivileges {
                 if (!alter.only()
                         && named.relation(alter.name()) instanceof TableDescriptor table
                         && alter.actions().stream()
-                                .anyMatch(StatementPrivileges::reachesChildren)) {
-                    Hierarchy.tree(table, schema).stream()
-                            .filter(each -> !each.inheritance().isPartition())
+                                .anyMatch(action ->
+                                        table.isPartitioned()
+                                                ? changesPartitions(action, table)
+                                                : reachesChildren(action))) {
+                    Hierarchy.tree(table, schema)
                             .forEach(each -> principal.requireOwner(Securable.of(each)));
                 }
             }
             default -> throw superuserOnly("run this statement");
         }
+    }
+
+    /// Whether an action changes the columns or checks of the partitions. As in PostgreSQL, their
+    /// indexes, foreign keys and triggers follow the parent whoever owns them.
+    private static boolean changesPartitions(AlterAction action, TableDescriptor table) {
+        return switch (action) {
+            case AlterAction.AddColumn _,
+                    AlterAction.DropColumn _,
+                    AlterAction.RenameColumn _,
+                    AlterAction.AlterType _,
+                    AlterAction.SetDefault _,
+                    AlterAction.DropDefault _,
+                    AlterAction.SetNotNull _,
+                    AlterAction.DropNotNull _,
+                    AlterAction.DropExpression _,
+                    AlterAction.ColumnHint _ ->
+                    true;
+            case AlterAction.AddConstraint(Constraint.Key key, _) ->
+                    key.primary()
+                            && key.columns().stream()
+                                    .map(name -> table.column(name.text()))
+                                    .anyMatch(column -> column != null && !column.notNull());
+            case AlterAction.AddConstraint(Constraint added, _) ->
+                    added instanceof Constraint.Check || added instanceof Constraint.NotNullOn;
+            case AlterAction.DropConstraint drop -> isCheckOrNotNull(drop.name(), table);
+            case AlterAction.RenameConstraint rename -> isCheckOrNotNull(rename.from(), table);
+            default -> false;
+        };
+    }
+
+    private static boolean isCheckOrNotNull(Name constraint, TableDescriptor table) {
+        return table.notNullNamed(constraint.text()) != null
+                || table.checks().stream().anyMatch(each -> each.name().equals(constraint.text()));
     }
 
     private static boolean reachesChildren(AlterAction action) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.sql.access.CodeRole;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -20,7 +21,7 @@ public record SubscribedTable(
         List<TableDescriptor> members = Hierarchy.withPartitions(table, schema);
         return new SubscribedTable(
                 table.oid(),
-                table.ownerIn(schema),
+                CodeRole.of(table.oid(), schema),
                 members.stream()
                         .anyMatch(each ->
                                 checksByRoutine(each, schema)

@@ -3,9 +3,12 @@ package io.quorate.sql.ddl.hierarchy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.Computation;
+import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
@@ -276,7 +279,25 @@ public final class Parentage {
         if (detach.mode() == AlterAction.DetachPartition.Mode.FINALIZE) {
             throw DdlErrors.noPendingDetach(table.name());
         }
+        Hierarchy.tree(table, changes.known()).forEach(this::requireOwnerIfItHasCode);
         return table;
+    }
+
+    /// A detached table keeps the code that it has inherited, and from then on runs it as its own
+    /// owner. So the parent's owner cannot decide that alone.
+    private void requireOwnerIfItHasCode(TableDescriptor table) {
+        Schema schema = changes.known();
+        if (!session.principal().owns(Securable.of(table))
+                && Computation.in(table, schema).stream()
+                        .anyMatch(each ->
+                                each.kind() == Computation.Kind.CHECK
+                                        || !DependencyClosure.of(each, schema)
+                                                .isTrustedBy(table.ownerIn(schema)))) {
+            throw Securable.of(table)
+                    .notOwned()
+                    .withDetail("The partition would keep checks or functions of its parent.")
+                    .withHint("Detach it as a role that owns both tables.");
+        }
     }
 
     private void takeOverUnreferenced(TableDescriptor table) {

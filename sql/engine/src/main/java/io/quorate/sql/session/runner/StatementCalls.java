@@ -3,6 +3,7 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
+import io.quorate.sql.access.CodeRole;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.Schema;
@@ -142,9 +143,8 @@ record StatementCalls(
     public <T> T runReferentialAction(long tableOid, Supplier<T> action) {
         return session()
                 .roles()
-                .asOwnerOf(
-                        schema,
-                        tableOid,
+                .asDefiner(
+                        CodeRole.of(tableOid, schema),
                         () ->
                                 functions
                                         .triggers()

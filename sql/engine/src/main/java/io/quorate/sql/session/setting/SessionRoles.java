@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.SystemSql;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -21,8 +22,6 @@ public final class SessionRoles {
     static final String USER = "session_authorization";
     static final String ROLE = "role";
     static final String NONE = "none";
-
-    private static final String SAFE_SEARCH_PATH = "pg_catalog, pg_temp";
 
     private final Settings settings;
     private final Supplier<Schema> newest;
@@ -82,6 +81,10 @@ public final class SessionRoles {
     }
 
     public String currentUserName() {
+        if (substitute != null && substitute == Principal.NOBODY) {
+            // The code has only the privileges of PUBLIC, and no role can have this name.
+            return "public";
+        }
         String role = settings.require(ROLE);
         return nameOr(principal().oid(), role.equals(NONE) ? sessionUserName() : role);
     }
@@ -125,7 +128,7 @@ public final class SessionRoles {
             substitute = owner;
             return caller.hasPrivilegesOf(owner)
                     ? work.get()
-                    : settings.during("search_path", SAFE_SEARCH_PATH, work);
+                    : settings.during("search_path", SystemSql.SEARCH_PATH, work);
         } finally {
             restriction = outer;
             settings.rollbackTo(mark);

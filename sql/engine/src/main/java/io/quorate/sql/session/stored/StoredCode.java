@@ -1,7 +1,9 @@
 package io.quorate.sql.session.stored;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.access.CodeRole;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Schema;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The only source of evaluators for stored code outside of ordinary statements. It binds and runs
 /// the code as the recorded owner of its object, in a
-/// [io.quorate.sql.session.setting.RestrictedOperation].
+/// [io.quorate.sql.session.setting.RestrictedOperation]. Where related tables have several owners,
+/// [CodeRole] chooses among them.
 ///
 /// An evaluator begins that operation for each row, unless one for the same owner is running. A scan
 /// therefore saves time if it runs inside [#asOwnerOf].
@@ -48,7 +51,7 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
     private static long ownerOf(long object, Schema schema) {
         return schema.object(object) == null && schema.relation(object) == null
                 ? Principal.NOBODY
-                : schema.ownerOf(object);
+                : CodeRole.of(object, schema);
     }
 
     private <T extends @Nullable Object> T as(long owner, Supplier<T> work) {
@@ -129,9 +132,7 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
             Schema schema) {
         Supplier<ConversionPlan> planning =
                 () -> planner.conversion(binder.conversion(before, after, using, names(schema)));
-        return isCallers(author, after, schema)
-                ? planning.get()
-                : asOwnerOf(after.oid(), schema, planning);
+        return isCallers(author, after) ? planning.get() : asOwnerOf(after.oid(), schema, planning);
     }
 
     /// Returns the evaluator of a [#conversionPlan].
@@ -145,7 +146,7 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
         RowConversion conversion =
                 new RowConversion(conversionPlan(before, after, using, author, schema));
         long owner = ownerOf(after.oid(), schema);
-        return isCallers(author, after, schema)
+        return isCallers(author, after)
                 ? conversion.ofAlteration(before, context, stored -> as(owner, stored))
                 : guarded(owner, conversion.in(context));
     }
@@ -164,10 +165,13 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
         return row -> as(owner, () -> evaluator.apply(row));
     }
 
-    /// Only a role with the owner's privileges can have written a change of the table itself.
-    private boolean isCallers(Author author, TableDescriptor table, Schema schema) {
-        return author == Author.CALLER
-                && session.principal().hasPrivilegesOf(ownerOf(table.oid(), schema));
+    /// Whether a conversion has expressions that the caller has written, which run as the caller.
+    /// Throws 42501 if the caller does not own the table.
+    private boolean isCallers(Author author, TableDescriptor table) {
+        if (author == Author.CALLER) {
+            session.principal().requireOwner(Securable.of(table));
+        }
+        return author == Author.CALLER;
     }
 
     private BindContext names(Schema schema) {

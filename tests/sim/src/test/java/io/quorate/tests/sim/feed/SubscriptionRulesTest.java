@@ -182,6 +182,27 @@ class SubscriptionRulesTest {
     }
 
     @Test
+    void theTriggerOfAPartitionDoesNotRunAsTheOwnerOfItsParent() {
+        run(() -> {
+            source.execute("INSERT INTO t VALUES (0, 'copied')");
+            FeedWorkload.script(
+                    target,
+                    """
+                    CREATE ROLE ann; DROP TABLE t; CREATE TABLE t (k int PRIMARY KEY, v text) PARTITION BY LIST (k); \
+                    CREATE TABLE part PARTITION OF t DEFAULT; ALTER TABLE part OWNER TO ann; \
+                    CREATE FUNCTION sign() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN new.v := current_user;RETURN new;END'; \
+                    CREATE TRIGGER b BEFORE INSERT ON part FOR EACH ROW EXECUTE FUNCTION sign(); \
+                    ALTER TABLE part ENABLE ALWAYS TRIGGER b\
+                    """);
+            target.execute(SUBSCRIBE);
+            awaitApplied(source, target);
+            source.execute("INSERT INTO t VALUES (1, 'sent')");
+            awaitApplied(source, target);
+            assertThat(text(target, "SELECT string_agg(v, ' ') FROM t")).isEqualTo("ann ann");
+        });
+    }
+
+    @Test
     void onlyOneWorkerAndNoCopyUsesTheSlot() {
         run(() -> {
             target.execute(SUBSCRIBE);

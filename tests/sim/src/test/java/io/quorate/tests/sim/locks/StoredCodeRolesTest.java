@@ -107,6 +107,45 @@ class StoredCodeRolesTest {
                     "ALTER DATABASE quorate POSTGRES_VALUES 16; ALTER DATABASE quorate POSTGRES_VALUES 15",
                     "CREATE DATABASE copy TEMPLATE quorate; DROP DATABASE copy");
 
+    /// Each gives the partitioned table `whole` code, which its partitions inherit.
+    private static final List<String> INHERITED =
+            List.of(
+                    "LIST (f(x))",
+                    "LIST (x); CREATE INDEX ON whole (f(n))",
+                    "LIST (x); CREATE INDEX ON whole (n) WHERE f(n) > 0",
+                    "LIST (x); ALTER TABLE whole ADD CONSTRAINT c CHECK (f(n) > 0)",
+                    "LIST (x); ALTER TABLE whole ADD g int GENERATED ALWAYS AS (f(n)) STORED",
+                    "LIST (x); ALTER TABLE whole ADD d checked DEFAULT 1");
+
+    /// Statements that reach `t`, a partition of `whole` with another owner. They begin as a
+    /// superuser.
+    private static final List<String> ON_PARTITION =
+            List.of(
+                    "REINDEX TABLE t",
+                    "REINDEX TABLE CONCURRENTLY t",
+                    "ADMIN CHECK TABLE t",
+                    "ALTER TABLE whole ALTER id TYPE smallint",
+                    "ALTER TABLE whole ADD v float8 DEFAULT random()",
+                    "ALTER TABLE whole DETACH PARTITION t; ALTER TABLE whole ATTACH PARTITION t FOR VALUES IN (1)",
+                    "CREATE TABLE part PARTITION OF whole FOR VALUES IN (2)",
+                    "FLASHBACK TABLE whole AS OF SYSTEM TIME @",
+                    "SET ROLE author; REINDEX TABLE whole",
+                    "SET ROLE author; CREATE INDEX ON whole (f(id))",
+                    "SET ROLE author; CREATE INDEX CONCURRENTLY ON whole (f(id))",
+                    "SET ROLE author; CREATE TABLE part PARTITION OF whole FOR VALUES IN (2)",
+                    "SET ROLE author; UPDATE kind SET n = 2");
+
+    /// The owner of `whole` may not run these without owning `t`.
+    private static final List<String> REFUSED_ON_PARTITION =
+            List.of(
+                    "ALTER TABLE whole ALTER id TYPE int USING f(id)",
+                    "ALTER TABLE whole ADD v int DEFAULT f(1)",
+                    "ALTER TABLE whole ADD v int GENERATED ALWAYS AS (f(id)) STORED",
+                    "ALTER TABLE whole ADD v checked DEFAULT 1",
+                    "ALTER TABLE whole ADD CHECK (f(id) > 0)",
+                    "ALTER TABLE whole DETACH PARTITION t",
+                    "ALTER TABLE whole DETACH PARTITION t CONCURRENTLY");
+
     /// These evaluate none of the user's code.
     private static final List<String> INERT =
             List.of("ANALYZE t", "VACUUM FULL t", "CLUSTER t USING t_pkey");
@@ -158,6 +197,68 @@ class StoredCodeRolesTest {
         }
         assertThat(wrong).isEmpty();
         assertThat(reached).containsAll(MAINTENANCE);
+    }
+
+    @Test
+    void aPartitionDoesNotLendItsOwnerToTheCodeOfItsParent() {
+        for (String inherited : INHERITED) {
+            for (String statements : ON_PARTITION) {
+                for (String owner : List.of("quorate", "keeper")) {
+                    String time = createPartition(inherited, owner);
+                    String answer = "";
+                    for (String statement : statements.replace("@", time).split("; ", -1)) {
+                        answer += admin.ask(statement);
+                    }
+                    if (answer.contains("ERROR") && !INAPPLICABLE.contains(answer)) {
+                        wrong.add(inherited + " / " + statements + ": " + answer);
+                    }
+                    checkRoles(inherited, statements, owner);
+                }
+            }
+        }
+        assertThat(wrong).isEmpty();
+        assertThat(reached).containsAll(INHERITED).containsAll(ON_PARTITION);
+    }
+
+    @Test
+    void theOwnerOfAParentCannotChangeAnotherRolesPartition() {
+        for (String inherited : INHERITED) {
+            createPartition(inherited, "quorate");
+            admin.run("SET ROLE author");
+            for (String statement : REFUSED_ON_PARTITION) {
+                assertThat(admin.ask(statement)).as(statement).isEqualTo("ERROR 42501");
+            }
+            assertThat(admin.notices()).isEmpty();
+            admin.run("RESET ROLE; DROP TABLE whole, kind");
+        }
+    }
+
+    /// Returns a time at which the partition had its row.
+    private String createPartition(String inherited, String owner) {
+        admin.run(
+                """
+                SET ROLE author; CREATE TABLE kind (n int PRIMARY KEY); INSERT INTO kind VALUES (1); \
+                CREATE TABLE whole (id int, x int, n int REFERENCES kind ON UPDATE CASCADE) PARTITION BY %s; \
+                RESET ROLE; CREATE TABLE t PARTITION OF whole DEFAULT; ALTER TABLE t OWNER TO %s; \
+                INSERT INTO whole (id, x, n) VALUES (1, 1, 1)\
+                """
+                        .formatted(inherited, owner));
+        admin.notices();
+        return admin.ask("SELECT txid_current()");
+    }
+
+    /// Under two unrelated owners, the function may also run with only the privileges of PUBLIC.
+    private void checkRoles(String inherited, String statements, String owner) {
+        String allowed = owner.equals("quorate") ? "author" : "(author|public)";
+        for (String notice : new TreeSet<>(admin.notices())) {
+            if (notice.startsWith("f runs")) {
+                reached.addAll(List.of(inherited, statements));
+                if (!notice.matches("f runs as " + allowed + " in .*")) {
+                    wrong.add("%s / %s / %s: %s".formatted(inherited, statements, owner, notice));
+                }
+            }
+        }
+        admin.run("RESET ROLE; DROP TABLE IF EXISTS t, whole, kind");
     }
 
     private void run(String computation, String caller, String statements, String searchPath) {
