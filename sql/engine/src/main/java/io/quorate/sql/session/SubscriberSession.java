@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Promise;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.SystemSql;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.bind.scope.DeclaredParameters;
@@ -62,7 +63,7 @@ public final class SubscriberSession implements AutoCloseable {
                     "session_replication_role",
                     "replica",
                     "search_path",
-                    "pg_catalog, pg_temp",
+                    SystemSql.SEARCH_PATH,
                     "client_min_messages",
                     "error",
                     "application_name",

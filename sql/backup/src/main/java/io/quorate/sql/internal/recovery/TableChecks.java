@@ -3,6 +3,7 @@ package io.quorate.sql.internal.recovery;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.SystemSql;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.SqlEngine;
@@ -20,7 +21,7 @@ public final class TableChecks {
     /// Whatever the defaults of the role and the database.
     private static final Map<String, String> SETTINGS =
             Map.of(
-                    "search_path", "pg_catalog, public",
+                    "search_path", SystemSql.SEARCH_PATH,
                     "statement_timeout", "0",
                     "lock_timeout", "0");
 
@@ -45,7 +46,11 @@ public final class TableChecks {
         for (String database : databases(sql)) {
             String prefix = Identifiers.quote(database);
             try (Session session = open(sql, database)) {
-                for (String table : execute(session, TABLES)) {
+                List<String> tables = execute(session, TABLES);
+                // The functions of indexes and checks may need `public`. They run as their tables'
+                // owners.
+                execute(session, "SET search_path = pg_catalog, public");
+                for (String table : tables) {
                     listener.accept(new Result(prefix + "." + table, check(session, table)));
                 }
             } catch (QuorateException failure) {

@@ -3,9 +3,7 @@ package io.quorate.sql.ddl.database;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.NamespaceDescriptor;
-import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
 import java.util.List;
 import java.util.function.Consumer;
@@ -70,20 +68,13 @@ final class CronScript {
 
     /// Returns the extension with its members. Throws DUPLICATE_SCHEMA if the schema exists.
     static Extension run(Extension extension, DdlSession session, Consumer<Statement> runner) {
-        Runnable script =
-                () -> Parser.parseScript(SCRIPT).forEach(each -> runner.accept(each.statement()));
+        ExtensionScript.runAsSuperuser(SCRIPT, session, runner);
         List<Long> members =
-                session.withSetting(
-                        "search_path",
-                        "pg_catalog, pg_temp",
-                        () -> {
-                            session.actAs(RoleDescriptor.SUPERUSER, script);
-                            return session.changes().known().all().stream()
-                                    .filter(CronScript::isMember)
-                                    .map(CatalogObject::oid)
-                                    .sorted()
-                                    .toList();
-                        });
+                session.changes().known().all().stream()
+                        .filter(CronScript::isMember)
+                        .map(CatalogObject::oid)
+                        .sorted()
+                        .toList();
         ExtensionScript.keepWithSuperuser(members, session);
         return extension.withMembers(members);
     }

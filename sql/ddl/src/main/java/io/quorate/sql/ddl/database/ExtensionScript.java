@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.database;
 
+import io.quorate.sql.access.SystemSql;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -76,11 +77,7 @@ enum ExtensionScript {
     Extension run(Extension extension, DdlSession session, Consumer<Statement> runner) {
         Schema before = session.changes().known();
         String namespace = Identifiers.quote(AvailableExtension.schemaOf(extension, before));
-        session.actAs(
-                RoleDescriptor.SUPERUSER,
-                () ->
-                        Parser.parseScript(text.replace("@schema@", namespace))
-                                .forEach(each -> runner.accept(each.statement())));
+        runAsSuperuser(text.replace("@schema@", namespace), session, runner);
         List<Long> members =
                 session.changes().known().objects().changesSince(before.objects()).stream()
                         .filter(change -> change.before() == null)
@@ -88,6 +85,19 @@ enum ExtensionScript {
                         .toList();
         keepWithSuperuser(members, session);
         return extension.withMembers(members);
+    }
+
+    /// Runs a script as the first superuser, without the search path of the installing role.
+    static void runAsSuperuser(String script, DdlSession session, Consumer<Statement> runner) {
+        Runnable statements =
+                () -> Parser.parseScript(script).forEach(each -> runner.accept(each.statement()));
+        session.withSetting(
+                "search_path",
+                SystemSql.SEARCH_PATH,
+                () -> {
+                    session.actAs(RoleDescriptor.SUPERUSER, statements);
+                    return script;
+                });
     }
 
     /// Records the owner of new members. Without a record they would go to the statement's role.

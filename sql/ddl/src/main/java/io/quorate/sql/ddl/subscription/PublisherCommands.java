@@ -206,6 +206,9 @@ public record PublisherCommands(Publisher publisher) {
     /// then look empty.
     public void lock(Table table) {
         publisher.query(LockLease.OF_TRANSACTION);
+        // The table's owner could put a view in its place, whose functions would run as this role.
+        publisher.query(
+                "SELECT set_config(name, 'view', true) FROM pg_settings WHERE name = 'restrict_nonsystem_relation_kind'");
         boolean isPostgres =
                 !publisher
                         .query("SELECT 1 FROM pg_proc WHERE proname = 'pg_relation_filenode'")

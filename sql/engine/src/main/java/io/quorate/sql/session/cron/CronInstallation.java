@@ -2,6 +2,7 @@ package io.quorate.sql.session.cron;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.SystemSql;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -21,7 +22,7 @@ record CronInstallation(Schema schema, long oid, TableDescriptor jobs) {
     /// The settings under which a superuser works on the tables for others. They keep a user's
     /// operators and triggers from running with that superuser's privileges.
     static final Map<String, String> PRIVILEGED_SETTINGS =
-            Map.of("search_path", "pg_catalog, pg_temp", "session_replication_role", "replica");
+            Map.of("search_path", SystemSql.SEARCH_PATH, "session_replication_role", "replica");
 
     /// Throws unless the extension is installed, and the names of its tables mean its own members.
     static CronInstallation require(Schema schema) {
