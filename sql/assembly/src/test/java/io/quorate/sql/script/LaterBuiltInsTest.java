@@ -2,9 +2,12 @@ package io.quorate.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.resolve.Functions;
@@ -12,19 +15,32 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.version.BuiltIn;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Gives a user's object the name of each built-in that is newer than users' objects of its kind.
+/// The objects are created at a cluster version that records no age, unless a test upgrades first.
 final class LaterBuiltInsTest {
     private static final Functions FUNCTIONS = Functions.builtin();
 
-    private final Session session =
-            new LoneNode().engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
+    private static final String AS_APP =
+            "CREATE ROLE app; GRANT CREATE ON SCHEMA public TO app; SET ROLE app; ";
+
+    private final LoneNode node = new LoneNode();
+    private final QuorateSql engine = node.engine();
+    private Session session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
+
+    LaterBuiltInsTest() {
+        node.setClusterVersion(ClusterFeature.LATER_NAMES.since() - 1);
+    }
 
     @AfterEach
     void close() {
@@ -48,13 +64,10 @@ final class LaterBuiltInsTest {
         List<String> types = declarable(builtIn.argumentTypes());
         String name = '"' + builtIn.name() + '"';
         String signature = name + "(" + String.join(", ", types) + ")";
-        String call =
-                types.stream()
-                        .map(type -> "NULL::" + type)
-                        .collect(Collectors.joining(", ", name + "(", ")"));
+
         run("BEGIN; DROP FUNCTION IF EXISTS " + signature);
         createFunction(signature);
-        assertValue(call, "own");
+        assertValue(callOf(name, types), "own");
         assertValue("'" + signature + "'::regprocedure::oid >= 16384", "t");
         run("ROLLBACK");
     }
@@ -117,6 +130,122 @@ final class LaterBuiltInsTest {
                     String.valueOf(builtIn.oid()));
             run("ROLLBACK");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"later-built-ins", "later-catalogs", "pgcrypto-own-names"})
+    void definitionsKeepTheirMeaningBesideOlderObjects(String name) throws IOException {
+        Path file = SessionScript.folder().resolveSibling("older-names").resolve(name + ".txt");
+        for (SessionScript.Step step : SessionScript.read(file).steps()) {
+            assertThat(String.join("\n", Statements.answer(session, step.sql())))
+                    .as(step.sql())
+                    .isEqualTo(step.answer());
+        }
+    }
+
+    @Test
+    void anOlderOverloadKeepsTheCallsThatNeedAConversionForBoth() {
+        createFunction("lo_get(int8, int8, int8)");
+        upgrade();
+        assertValue("lo_get(77, 1, 2)", "own");
+    }
+
+    @Test
+    void noNewFunctionHidesABuiltIn() {
+        upgrade();
+        run(AS_APP);
+        int checked = 0;
+        for (Routine builtIn : FUNCTIONS.all()) {
+            List<String> types = declarable(builtIn.argumentTypes());
+            if (LaterBuiltIns.isFunction(builtIn.oid())
+                    && AvailableExtension.neededBy(List.of(builtIn.name())) == null
+                    && AvailableExtension.owning(builtIn.oid()) == null
+                    && !builtIn.variadic()
+                    && !builtIn.name().startsWith("_pg_")
+                    && !types.contains("refcursor")) {
+                String name = '"' + builtIn.name() + '"';
+                String signature = name + "(" + String.join(", ", types) + ")";
+                run("BEGIN");
+                createFunction(signature);
+                assertValue(
+                        "'" + signature + "'::regprocedure::oid", String.valueOf(builtIn.oid()));
+                assertThat(Statements.answer(session, "SELECT " + callOf(name, types)))
+                        .as(signature)
+                        .doesNotContain("own");
+                run("ROLLBACK");
+                checked++;
+            }
+        }
+        assertThat(checked).isGreaterThan(300);
+    }
+
+    @Test
+    void anOlderObjectKeepsItsPlaceUntilItIsRenamedOrMoved() {
+        createFunction("lo_unlink(oid)");
+        createFunction("lo_get(oid)");
+        run(
+                "CREATE SCHEMA side; CREATE DOMAIN side.tid AS int; CREATE DOMAIN xml AS int; CREATE TABLE pg_config AS SELECT 'own' AS name");
+        upgrade();
+        run(
+                "CREATE OR REPLACE FUNCTION lo_unlink(oid) RETURNS text LANGUAGE sql AS $$SELECT 'replaced'$$");
+        run("ALTER DOMAIN xml SET NOT NULL; ALTER TABLE pg_config ADD n int");
+        assertValue("lo_unlink(1::oid)", "replaced");
+        assertValue("(1::xml + 1)::text || name FROM pg_config", "2own");
+
+        run("ALTER FUNCTION lo_get(oid) RENAME TO other");
+        run("ALTER FUNCTION other RENAME TO lo_get; ALTER DOMAIN side.tid SET SCHEMA public");
+        assertValue(
+                "'lo_get(oid)'::regprocedure::oid < 16384 AND 'tid'::regtype::oid < 16384", "t");
+
+        run("CREATE DATABASE copy TEMPLATE quorate");
+        session.close();
+        session = engine.open(QuorateSql.SUPERUSER, "copy", Map.of());
+        assertValue("lo_unlink(1::oid)", "replaced");
+        assertValue("'lo_get(oid)'::regprocedure::oid < 16384", "t");
+    }
+
+    @Test
+    void aNewOverloadGainsNothingFromAnOlderOne() {
+        createFunction("lo_unlink(text)");
+        upgrade();
+        createFunction("lo_unlink(oid)");
+        assertValue("lo_unlink('a'::text)", "own");
+        assertValue("lo_unlink(lo_create(0))", "1");
+    }
+
+    @Test
+    void onlyTheOwnerOfADatabaseReplacesWhatPostgres15Lacks() {
+        upgrade();
+        createFunction("uuidv7()");
+        createFunction("json_query(jsonb, text)");
+        run(AS_APP);
+        createFunction("uuidv4()");
+        createFunction("json_value(jsonb, text)");
+        assertValue("uuidv7() || json_query('1'::jsonb, '$')", "ownown");
+        assertValue("pg_typeof(uuidv4()) || json_value('1'::jsonb, '$')", "uuid1");
+    }
+
+    @Test
+    void aPlainRoleCannotTakeANameBeforeTheUpgrade() {
+        run(AS_APP + "CREATE TABLE xml (n int); CREATE DOMAIN other AS int");
+        for (String statement :
+                List.of(
+                        "CREATE FUNCTION lo_unlink(oid) RETURNS int RETURN 1",
+                        "CREATE VIEW pg_config AS SELECT 1",
+                        "ALTER DOMAIN other RENAME TO tid")) {
+            assertThat(Statements.answer(session, statement).getFirst())
+                    .matches("ERROR 0A000: .* the name of a built-in needs cluster version 8");
+        }
+    }
+
+    private void upgrade() {
+        node.setClusterVersion(ClusterFeature.LATER_NAMES.since());
+    }
+
+    private static String callOf(String name, List<String> types) {
+        return types.stream()
+                .map(type -> "NULL::" + type)
+                .collect(Collectors.joining(", ", name + "(", ")"));
     }
 
     /// Replaces pseudo-types, and the types of extensions that are not installed.

@@ -210,6 +210,17 @@ public final class Catalog {
                 .orElse(0);
     }
 
+    /// Whether a system relation of this name was added after users could give it to their own.
+    public boolean hasLaterSystemView(String name) {
+        return Arrays.stream(PostgresVersion.values())
+                .flatMap(version ->
+                        Schema.OWN_NAMESPACES.stream()
+                                .flatMap(schema ->
+                                        Stream.ofNullable(
+                                                systemViews.in(version).find(schema, name))))
+                .anyMatch(view -> view.traits().postdatesUserObjects());
+    }
+
     Schema.SystemViews systemViews() {
         return systemViews;
     }

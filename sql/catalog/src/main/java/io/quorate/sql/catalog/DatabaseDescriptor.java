@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
+import io.quorate.sql.catalog.part.LaterName;
 import io.quorate.sql.catalog.part.TablePlacement;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param settings the defaults of new sessions, in the order in which they were set
 /// @param hasInitialPublic whether the schema `public` that it began with, which is not stored, is still there
 /// @param searchConfigurations in order of oid
+/// @param laterNames the objects that are newer than a built-in of their name
 public record DatabaseDescriptor(
         long oid,
         String name,
@@ -35,7 +37,8 @@ public record DatabaseDescriptor(
         Replication replication,
         DatabaseLocale locale,
         PostgresVersion postgresVersion,
-        ValuesVersion valuesVersion)
+        ValuesVersion valuesVersion,
+        List<LaterName> laterNames)
         implements CatalogObject {
     /// The database that a cluster begins with, named `quorate` unless it was renamed.
     public static final long FIRST_OID = 5;
@@ -101,6 +104,7 @@ public record DatabaseDescriptor(
     public DatabaseDescriptor {
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
         extensions = List.copyOf(extensions);
+        laterNames = List.copyOf(laterNames);
         searchConfigurations =
                 searchConfigurations.stream()
                         .sorted(Comparator.comparingLong(TextSearchDescriptor::oid))
@@ -130,7 +134,8 @@ public record DatabaseDescriptor(
                 Replication.NONE,
                 DatabaseLocale.C,
                 PostgresVersion.DEFAULT,
-                ValuesVersion.DEFAULT);
+                ValuesVersion.DEFAULT,
+                List.of());
     }
 
     public @Nullable Extension extension(String wanted) {
@@ -188,7 +193,8 @@ public record DatabaseDescriptor(
                 new Replication(replication.capture(), only(Publication.class, all), identities),
                 locale,
                 postgresVersion,
-                valuesVersion);
+                valuesVersion,
+                laterNames);
     }
 
     private static <T> List<T> only(Class<T> type, List<CatalogObject> all) {
@@ -211,6 +217,14 @@ public record DatabaseDescriptor(
         return RecordCopy.of(this).set(DatabaseDescriptor::valuesVersion).to(version).build();
     }
 
+    public @Nullable LaterName laterName(long object) {
+        return laterNames.stream().filter(each -> each.object() == object).findAny().orElse(null);
+    }
+
+    public DatabaseDescriptor withLaterNames(List<LaterName> names) {
+        return RecordCopy.of(this).set(DatabaseDescriptor::laterNames).to(names).build();
+    }
+
     public DatabaseDescriptor withName(String newName) {
         return RecordCopy.of(this).set(DatabaseDescriptor::name).to(newName).build();
     }
@@ -229,7 +243,8 @@ public record DatabaseDescriptor(
                 replication,
                 locale,
                 postgresVersion,
-                valuesVersion);
+                valuesVersion,
+                laterNames);
     }
 
     public DatabaseDescriptor withSettings(Map<String, String> newSettings) {
@@ -258,14 +273,26 @@ public record DatabaseDescriptor(
                 replication.with(Replication.Capture.OFF),
                 locale,
                 postgresVersion,
-                valuesVersion);
+                valuesVersion,
+                laterNames);
     }
 
     /// Renumbers the contents. The database gets its own oid from [#copyAs].
     @Override
     public DatabaseDescriptor renumbered(IdMap ids) {
         return withEmbedded(
-                embedded().stream().map(each -> each.renumbered(ids)).toList(),
-                replication.identities().stream().map(each -> each.renumbered(ids)).toList());
+                        embedded().stream().map(each -> each.renumbered(ids)).toList(),
+                        replication.identities().stream()
+                                .map(each -> each.renumbered(ids))
+                                .toList())
+                .withLaterNames(
+                        laterNames.stream()
+                                .map(each ->
+                                        new LaterName(
+                                                ids.id(each.object()),
+                                                each.version(),
+                                                each.isPolyfill()))
+                                .sorted(Comparator.comparingLong(LaterName::object))
+                                .toList());
     }
 }

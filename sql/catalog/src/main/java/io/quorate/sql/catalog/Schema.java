@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.part.ArrayTypeNames;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.LaterName;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
@@ -48,7 +49,7 @@ public final class Schema {
 
     private static final String INTERNAL = "quorate_internal";
 
-    private static final Set<String> OWN_NAMESPACES =
+    static final Set<String> OWN_NAMESPACES =
             Set.of(PG_CATALOG, InformationDomains.SCHEMA, "pg_toast", INTERNAL);
 
     /// Built-in types up to this cluster version were released with precedence over row types, so that a table named `xml`
@@ -378,12 +379,37 @@ public final class Schema {
         return null;
     }
 
-    /// Whether the unqualified name of a system relation means a user's object. A relation that a
-    /// release adds comes after all of the search path, so that existing names keep their meaning.
+    /// Whether the unqualified name of a system relation means a user's object that is older.
     public boolean isHidden(SystemView view, List<String> searchPath) {
-        return view.traits().postdatesUserObjects()
-                && (searchPath.stream().anyMatch(each -> isTaken(each, view.name()))
-                        || findType(null, view.name(), searchPath) != null);
+        if (!view.traits().postdatesUserObjects()) {
+            return false;
+        }
+        for (String candidate : searchPath) {
+            CatalogObject.InSchema own =
+                    findIn(candidate, view.name()) instanceof CatalogObject.InSchema relation
+                            ? relation
+                            : findSequence(candidate, view.name(), searchPath);
+            own = own != null ? own : findType(candidate, view.name(), searchPath);
+            if (own != null) {
+                // The temporary schema comes before a `pg_catalog` that the path does not name.
+                return isTemporary(candidate)
+                        ? searchPath.indexOf(candidate)
+                                <= Math.max(0, searchPath.indexOf(PG_CATALOG))
+                        : predates(own, view.traits().since());
+            }
+        }
+        return false;
+    }
+
+    /// Whether an object had its name before the built-ins of a cluster version existed.
+    public boolean predates(CatalogObject object, int builtInSince) {
+        LaterName later = laterName(object);
+        return later == null || later.version() < builtInSince;
+    }
+
+    public @Nullable LaterName laterName(CatalogObject object) {
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        return database == null ? null : database.laterName(object.oid());
     }
 
     public @Nullable SequenceDescriptor findSequence(
@@ -504,8 +530,8 @@ public final class Schema {
         return type == null ? rowTypeOf(find(schema, name, searchPath)) : type;
     }
 
-    /// Whether an unqualified name means a user's type although a later release built in a type of that name. A temporary
-    /// type hides nothing, since any role can create one.
+    /// Whether an unqualified name means a user's type although a later built-in type has that name.
+    /// The user's must be older, or precede `pg_catalog`. A temporary type hides nothing.
     public boolean hidesBuiltInType(String name, List<String> searchPath) {
         SqlType builtIn = Types.byName(name);
         if (builtIn == null || !BuiltIn.TYPE.postdatesUserObjects(builtIn.oid())) {
@@ -515,7 +541,10 @@ public final class Schema {
                 BuiltIn.TYPE.since(builtIn.oid()) > TYPES_BEFORE_ROW_TYPES_UNTIL
                         ? findTypeOrRowType(null, name, searchPath)
                         : findType(null, name, searchPath);
-        return own != null && !isTemporary(own.schema());
+        return own != null
+                && !isTemporary(own.schema())
+                && (predates(own, BuiltIn.TYPE.since(builtIn.oid()))
+                        || searchPath.indexOf(own.schema()) < searchPath.indexOf(PG_CATALOG));
     }
 
     /// Whether a built-in type must be written with `pg_catalog`. An array goes by the name of its element type.

@@ -19,6 +19,7 @@ import io.quorate.sql.ddl.recompute.Staleness;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.CrossDatabaseNames;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.LaterNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.role.LargeObjectChanges;
 import io.quorate.sql.ddl.role.Ownership;
@@ -129,6 +130,7 @@ public final class DdlStatements {
                                     "this statement in CREATE SCHEMA", statement.position());
                 };
         adopt.run();
+        LaterNames.update(before, schemas.catalog(), session);
         StandardBodies.keepMeaning(before, session);
         PublicationUpkeep.after(statement, before, session);
         return tag;

@@ -30,6 +30,7 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.dialect.MissingFeatures;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.ResolvedAggregate;
@@ -65,9 +66,16 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
     /// @param oid of the user's routine that a stored definition calls; 0 to go by the name
     Expr bind(Expression.FunctionCall call, long oid) {
         Binding binding = expressions.binding();
+        Compound.Json json = expressions.place() == Place.CALL ? null : JsonBinder.meaningOf(call);
         List<RoutineDescriptor> candidates =
                 RoutineCalls.candidates(call, oid, binding, expressions.place());
-        Compound.Json json = expressions.place() == Place.CALL ? null : JsonBinder.meaningOf(call);
+        if (json != null && oid == 0) {
+            candidates =
+                    candidates.stream()
+                            .filter(own ->
+                                    LaterBuiltIns.predatesSqlJson(own, binding.context().schema()))
+                            .toList();
+        }
         if (json != null && candidates.isEmpty()) {
             return JsonBinder.bind(json, call, expressions.json());
         }

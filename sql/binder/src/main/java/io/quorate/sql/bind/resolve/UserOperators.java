@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.function.Parameters;
+import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.resolve.Operators;
 import io.quorate.sql.function.resolve.Overloads;
 import io.quorate.sql.parse.ast.OperatorName;
@@ -50,11 +51,24 @@ public record UserOperators(Binding binding, TypeRules rules) {
                 return each;
             }
         }
-        long oid = best(name.symbol(), namespace, operands, plain);
-        if (oid == 0) {
-            oid = best(name.symbol(), namespace, operands, overDomains);
-        }
-        return schema.object(oid) instanceof OperatorDescriptor chosen ? chosen : null;
+        List<Integer> later =
+                binding.functions().operators().named(name.symbol(), operands.size()).stream()
+                        .map(SqlOperator::oid)
+                        .filter(oid ->
+                                named.stream()
+                                        .anyMatch(own ->
+                                                LaterBuiltIns.predatesOperator(own, oid, schema)))
+                        .toList();
+        return LaterBuiltIns.resolve(
+                later,
+                yielding -> {
+                    long oid = best(name.symbol(), namespace, operands, plain, yielding);
+                    if (oid == 0) {
+                        oid = best(name.symbol(), namespace, operands, overDomains, yielding);
+                    }
+                    return schema.object(oid) instanceof OperatorDescriptor chosen ? chosen : null;
+                },
+                (own, oid) -> LaterBuiltIns.predatesOperator(own, oid, schema));
     }
 
     /// An untyped operand counts as of the other's type.
@@ -77,7 +91,8 @@ public record UserOperators(Binding binding, TypeRules rules) {
             String symbol,
             @Nullable String namespace,
             List<Operand> operands,
-            List<OperatorDescriptor> candidates) {
+            List<OperatorDescriptor> candidates,
+            List<Integer> yielding) {
         Schema schema = binding.context().schema();
         List<String> path = binding.context().searchPath();
         List<Overloads.Overload> own = new ArrayList<>();
@@ -90,7 +105,7 @@ public record UserOperators(Binding binding, TypeRules rules) {
                             Parameters.NONE,
                             path.indexOf(each.schema())));
         }
-        // Later built-in operators do not compete, nor do those of an extension off the path.
+        // Yielding built-in operators do not compete, nor do those of an extension off the path.
         // They get the expressions that are left over.
         Operators builtIn = binding.functions().operators();
         return builtIn.choose(
@@ -99,7 +114,7 @@ public record UserOperators(Binding binding, TypeRules rules) {
                 own,
                 oid ->
                         isBuiltInFound(oid, namespace, schema)
-                                && !LaterBuiltIns.isOperator(oid)
+                                && !yielding.contains(oid)
                                 && (namespace != null
                                         || !AvailableExtension.isOffPath(oid, schema, path)),
                 namespace == null ? path.indexOf(Schema.PG_CATALOG) : path.size(),

@@ -30,6 +30,7 @@ import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.ResolvedRoutine;
+import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.Overloads;
@@ -111,8 +112,7 @@ public final class RoutineCalls {
         if (match == null) {
             return null;
         }
-        RoutineDescriptor routine =
-                Check.present(schema.routine(match.overload().oid()), "it is a candidate");
+        RoutineDescriptor routine = routineOf(match);
         requireKind(routine, written);
         List<Long> domains = DomainArguments.of(match, written(routine), written, schema).domains();
         binding.record(found -> found.routine(call, routine, domains));
@@ -133,6 +133,31 @@ public final class RoutineCalls {
             List<Expr> arguments) {
         List<String> path = binding.context().searchPath();
         List<Overload> overloads = withoutOtherDomains(candidates, written, path);
+        List<Integer> yielding =
+                binding.functions().named(call.name().last()).stream()
+                        .map(Routine::oid)
+                        .filter(oid ->
+                                candidates.stream()
+                                        .anyMatch(own ->
+                                                LaterBuiltIns.predatesFunction(own, oid, schema)))
+                        .toList();
+        return LaterBuiltIns.resolve(
+                yielding,
+                later -> chooseWhile(later, overloads, mayBeBuiltIn, written, arguments),
+                (match, oid) -> LaterBuiltIns.predatesFunction(routineOf(match), oid, schema));
+    }
+
+    private RoutineDescriptor routineOf(Overloads.Match match) {
+        return Check.present(schema.routine(match.overload().oid()), "it is a candidate");
+    }
+
+    /// @param yielding the oids of the later built-ins that count only if no user's routine fits
+    private Overloads.@Nullable Match chooseWhile(
+            List<Integer> yielding,
+            List<Overload> overloads,
+            boolean mayBeBuiltIn,
+            WrittenArguments written,
+            List<Expr> arguments) {
         List<SqlType> types = new ArrayList<>();
         for (int i = 0; i < written.types().size(); i++) {
             types.add(typeTaken(written, i, overloads));
@@ -143,7 +168,7 @@ public final class RoutineCalls {
                                         .anyMatch(type ->
                                                 type.isPolymorphic()
                                                         || type.sameTypeAs(SqlType.RECORD)))
-                && !(mayBeBuiltIn && builtInsTakeRowsFirst(overloads))) {
+                && !(mayBeBuiltIn && builtInsTakeRowsFirst(overloads, yielding))) {
             // ROW(…) can become any composite type.
             for (int i = 0; i < types.size(); i++) {
                 if (arguments.get(i) instanceof Expr.Row
@@ -153,36 +178,41 @@ public final class RoutineCalls {
             }
         }
         WrittenArguments given = new WrittenArguments(types, written.names(), written.variadic());
-        Overloads.Match match = chooseAmong(overloads, mayBeBuiltIn, given, List.of());
+        Overloads.Match match = chooseAmong(overloads, mayBeBuiltIn, given, yielding);
         if (match == null || !mayBeBuiltIn) {
             return match;
         }
         List<Integer> competing =
                 OverloadedBuiltIns.competingWith(
                         match, call.name().last(), types, overloads, binding);
-        return competing.isEmpty() ? match : chooseAmong(overloads, true, given, competing);
+        return competing.isEmpty()
+                ? match
+                : chooseAmong(
+                        overloads,
+                        true,
+                        given,
+                        yielding.stream().filter(oid -> !competing.contains(oid)).toList());
     }
 
-    /// @param competing the oids of later built-ins that do not yield in this call
     private Overloads.@Nullable Match chooseAmong(
             List<Overload> overloads,
             boolean mayBeBuiltIn,
             WrittenArguments written,
-            List<Integer> competing) {
+            List<Integer> yielding) {
         return Overloads.choose(
                 call.name().parts(),
                 written,
                 overloads,
                 mayBeBuiltIn ? binding.functions() : null,
                 builtInRank(binding.context().searchPath()),
-                oid -> yieldsToUsers(oid) && !competing.contains(oid),
+                oid -> yieldsToUsers(oid, yielding),
                 coercer.rules());
     }
 
     /// Whether a built-in routine counts only if no user's routine fits. A name such as `public.sum` finds all built-in
     /// overloads, although only those of the extension are in that schema.
-    private boolean yieldsToUsers(int builtIn) {
-        return LaterBuiltIns.isFunction(builtIn)
+    private boolean yieldsToUsers(int builtIn, List<Integer> yielding) {
+        return yielding.contains(builtIn)
                 || (call.name().qualifier().isEmpty()
                         && AvailableExtension.isOffPath(
                                 builtIn, schema, binding.context().searchPath()))
@@ -194,13 +224,13 @@ public final class RoutineCalls {
     }
 
     /// Whether `ROW(…)` must stay a `record` for a built-in routine. A later one yields to overloads over composite types.
-    private boolean builtInsTakeRowsFirst(List<Overload> overloads) {
+    private boolean builtInsTakeRowsFirst(List<Overload> overloads, List<Integer> yielding) {
         boolean takesComposite =
                 overloads.stream()
                         .flatMap(each -> each.types().stream())
                         .anyMatch(SqlType::hasKnownFields);
         return binding.functions().named(call.name().last()).stream()
-                .anyMatch(each -> !takesComposite || !yieldsToUsers(each.oid()));
+                .anyMatch(each -> !takesComposite || !yieldsToUsers(each.oid(), yielding));
     }
 
     /// The functions of an extension have the place of its schema, or the last if that is not on the path.

@@ -278,6 +278,11 @@ public final class RoutineLookup {
         return schema.findRoutines(schemaOf(name), name.last(), context.searchPath());
     }
 
+    /// Whether a name means a user's routine instead of a built-in function with the same arguments.
+    public boolean hides(RoutineDescriptor own, QualifiedName name, int builtIn) {
+        return LaterBuiltIns.hidesFunction(own, name, builtIn, schema, context.searchPath());
+    }
+
     /// The oids of the types of the input parameters.
     public List<Long> inputs(List<RoutineCommand.Parameter> parameters) {
         return parameters.stream()
@@ -324,7 +329,7 @@ public final class RoutineLookup {
         if (builtIn != null
                 && UserOperators.isBuiltInFound(builtIn.oid(), namespace, schema)
                 && (own == null
-                        || !(LaterBuiltIns.isOperator(builtIn.oid())
+                        || !(LaterBuiltIns.predatesOperator(own, builtIn.oid(), schema)
                                 || AvailableExtension.isOffPath(builtIn.oid(), schema, path)))) {
             return builtIn.oid();
         }
@@ -356,7 +361,11 @@ public final class RoutineLookup {
                                 function.strict());
             }
         }
+        Step builtIn = found;
         for (RoutineDescriptor routine : named(name).reversed()) {
+            if (builtIn != null && !hides(routine, name, (int) builtIn.oid())) {
+                continue;
+            }
             List<SqlType> types =
                     routine.inputTypes().stream().map(oid -> RoutineTypes.of(oid, schema)).toList();
             if (routine.kind() == Kind.FUNCTION
@@ -364,7 +373,9 @@ public final class RoutineLookup {
                     && takes(
                             types,
                             arguments,
-                            found == null || LaterBuiltIns.isFunction((int) found.oid()))) {
+                            found == null
+                                    || LaterBuiltIns.predatesFunction(
+                                            routine, (int) found.oid(), schema))) {
                 found =
                         new Step(
                                 routine.oid(),

@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
+import io.quorate.sql.catalog.part.LaterName;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,11 @@ public final class DatabaseCodec {
     /// Of a database with another [ValuesVersion] than the default, or with altered functions of
     /// extensions, from cluster version 6 on.
     private static final int EXTENDED = 3;
+
+    /// As [#EXTENDED], of a database with [LaterName]s, from cluster version 8 on.
+    private static final int WITH_LATER_NAMES = 4;
+
+    private static final Codec<List<LaterName>> LATER_NAMES = Codecs.list(LaterName.class);
 
     private static final Codec<Replication.Identity> IDENTITY =
             Codecs.record(Replication.Identity.class).with("kind", PartCodecs.LETTER);
@@ -60,7 +66,8 @@ public final class DatabaseCodec {
                     .without("replication", Replication.NONE)
                     .without("locale", DatabaseLocale.C)
                     .without("postgresVersion", PostgresVersion.DEFAULT)
-                    .without("valuesVersion", ValuesVersion.DEFAULT);
+                    .without("valuesVersion", ValuesVersion.DEFAULT)
+                    .without("laterNames", List.of());
 
     private DatabaseCodec() {}
 
@@ -70,10 +77,11 @@ public final class DatabaseCodec {
         boolean isExtended =
                 database != null
                         && (database.valuesVersion() != ValuesVersion.DEFAULT
+                                || !database.laterNames().isEmpty()
                                 || database.extensions().stream()
                                         .anyMatch(each -> !each.altered().isEmpty()));
         if (database != null && isExtended) {
-            out.putByte(EXTENDED);
+            out.putByte(database.laterNames().isEmpty() ? EXTENDED : WITH_LATER_NAMES);
             out.putByte(database.postgresVersion().major());
             out.putByte(database.valuesVersion().major());
         } else if (database == null || database.postgresVersion() == PostgresVersion.DEFAULT) {
@@ -89,6 +97,9 @@ public final class DatabaseCodec {
         HEAD.write(database, out);
         if (isExtended) {
             database.extensions().forEach(each -> ALTERED.write(each.altered(), out));
+        }
+        if (!database.laterNames().isEmpty()) {
+            LATER_NAMES.write(database.laterNames(), out);
         }
         boolean hasLocale = !database.locale().equals(DatabaseLocale.C);
         boolean replicates = !database.replication().equals(Replication.NONE);
@@ -108,14 +119,14 @@ public final class DatabaseCodec {
     public static @Nullable DatabaseDescriptor read(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
-        if (version < VERSION || version > EXTENDED) {
+        if (version < VERSION || version > WITH_LATER_NAMES) {
             throw new CorruptBytes(
-                    "a database of version " + version + ", this release reads 1 to 3");
+                    "a database of version " + version + ", this release reads 1 to 4");
         }
         PostgresVersion presented =
                 version == VERSION ? PostgresVersion.DEFAULT : PostgresVersion.of(in.getByte());
         ValuesVersion computed =
-                version == EXTENDED ? ValuesVersion.of(in.getByte()) : ValuesVersion.DEFAULT;
+                version >= EXTENDED ? ValuesVersion.of(in.getByte()) : ValuesVersion.DEFAULT;
         if (presented == null || computed == null) {
             throw new CorruptBytes("a database with an unknown version of PostgreSQL");
         }
@@ -123,10 +134,13 @@ public final class DatabaseCodec {
             return null;
         }
         DatabaseDescriptor head = HEAD.read(in).with(presented).with(computed);
-        if (version == EXTENDED) {
+        if (version >= EXTENDED) {
             List<Extension> extensions = new ArrayList<>();
             head.extensions().forEach(each -> extensions.add(each.withAltered(ALTERED.read(in))));
             head = RecordCopy.of(head).set(DatabaseDescriptor::extensions).to(extensions).build();
+        }
+        if (version == WITH_LATER_NAMES) {
+            head = head.withLaterNames(LATER_NAMES.read(in));
         }
         return in.remaining() == 0
                 ? head

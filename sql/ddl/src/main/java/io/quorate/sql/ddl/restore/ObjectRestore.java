@@ -27,6 +27,7 @@ import io.quorate.sql.ddl.backfill.StoredOids;
 import io.quorate.sql.ddl.recompute.Recomputation;
 import io.quorate.sql.ddl.recompute.Staleness;
 import io.quorate.sql.ddl.recompute.StoredStems;
+import io.quorate.sql.ddl.resolve.LaterNames;
 import io.quorate.sql.ddl.restore.RestoreSet.Member;
 import io.quorate.sql.ddl.restore.RestoreSet.Root;
 import io.quorate.sql.ddl.routine.StandardBodies;
@@ -151,6 +152,7 @@ public final class ObjectRestore {
                 .filter(each -> each.owner() != RoleDirectory.SUPERUSER || each.grants() != null)
                 .forEach(changes::put);
         putComments(all, numbers);
+        LaterNames.restore(all, past, numbers, session);
         tables.values().forEach(table -> locale.checkBounds(table, session));
         tables.values().forEach(table -> locale.adapt(table, session));
 

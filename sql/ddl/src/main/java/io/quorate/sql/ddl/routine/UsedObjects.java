@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.builtin.ExtensionFunction;
-import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.function.SqlFunction;
@@ -46,12 +45,10 @@ record UsedObjects(RoutineSession session) {
                         .filter(each -> each.inputTypes().equals(inputs))
                         .findFirst()
                         .orElse(null);
-        List<String> path = session.searchPath();
+
         if (lookup().builtIn(name, inputs) instanceof SqlFunction builtIn
                 && !builtIn.variadic()
-                && (own == null
-                        || (!LaterBuiltIns.isFunction(builtIn.oid())
-                                && path.indexOf(Schema.PG_CATALOG) < path.indexOf(own.schema())))) {
+                && (own == null || !lookup().hides(own, name, builtIn.oid()))) {
             ExtensionFunction member = ExtensionFunction.find(builtIn.oid(), schema());
             if (member != null) {
                 session.principal().require(Right.EXECUTE, Securable.of(member));

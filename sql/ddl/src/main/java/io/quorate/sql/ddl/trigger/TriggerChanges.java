@@ -5,13 +5,13 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.bind.routine.RoutineLookup;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
-import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
@@ -144,11 +144,13 @@ public final class TriggerChanges {
     /// Returns null unless the name means a built-in trigger function.
     private @Nullable BuiltInTrigger builtInFunction(QualifiedName name) {
         BuiltInTrigger builtIn = BuiltInTrigger.named(name.parts());
+        RoutineLookup lookup = session.definitions().routines();
         boolean isHidden =
                 builtIn != null
-                        && LaterBuiltIns.isFunction((int) builtIn.oid())
-                        && session.definitions().routines().named(name).stream()
-                                .anyMatch(own -> own.inputs().isEmpty());
+                        && lookup.named(name).stream()
+                                .filter(own -> own.inputs().isEmpty())
+                                .limit(1)
+                                .anyMatch(own -> lookup.hides(own, name, (int) builtIn.oid()));
         return isHidden ? null : builtIn;
     }
 

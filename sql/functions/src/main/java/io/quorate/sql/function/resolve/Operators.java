@@ -103,6 +103,11 @@ public final class Operators {
         return choice.best() == null ? 0 : choice.best().routine();
     }
 
+    /// The built-in operators with a symbol and a number of operands.
+    public List<SqlOperator> named(String symbol, int operands) {
+        return candidates(symbol, operands, _ -> true).stream().map(Candidate::routine).toList();
+    }
+
     /// The built-in operator with exactly these operand types.
     public @Nullable SqlOperator exact(String symbol, List<Long> typeOids) {
         return candidates(symbol, typeOids.size(), _ -> true).stream()

@@ -131,7 +131,7 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
     }
 
     /// Whether it is an extension's function off the search path, or a later built-in function whose
-    /// name a user's routine on that path has.
+    /// name means a user's routine.
     public boolean isFunctionHidden(long oid) {
         ExtensionFunction member = ExtensionFunction.find(oid, schema());
         if (member != null) {
@@ -142,7 +142,11 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
                 && (routines.builtIn(oid) != null || BuiltInTrigger.named(List.of(name)) != null)
                 && LaterBuiltIns.isFunction((int) oid)
                 && AvailableExtension.neededBy(List.of(name)) == null
-                && !schema().findRoutines(null, name, searchPath).isEmpty();
+                && schema().findRoutines(null, name, searchPath).stream()
+                        .anyMatch(own ->
+                                LaterBuiltIns.predatesFunction(own, (int) oid, schema())
+                                        || searchPath.indexOf(own.schema())
+                                                < searchPath.indexOf(Schema.PG_CATALOG));
     }
 
     /// Null unless exactly one routine has the name.
@@ -158,7 +162,7 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
                 own.stream().allMatch(each -> each.inputTypes().equals(own.getFirst().inputTypes()))
                         && (namespace != null
                                 || !mayBeBuiltIn
-                                || !routines.competes(parts.getLast(), schema(), searchPath));
+                                || !routines.competes(own.getFirst(), schema(), searchPath));
         return isAlone ? (Long) own.getFirst().oid() : null;
     }
 

@@ -83,14 +83,12 @@ public final class RoutineNames {
         return functions.byOid((int) oid);
     }
 
-    /// Whether a built-in routine of this name competes with users' routines.
-    boolean competes(String name, Schema schema, List<String> searchPath) {
-        return functions.named(name).stream().anyMatch(each -> competes(each, schema, searchPath));
-    }
-
-    private static boolean competes(Routine builtIn, Schema schema, List<String> searchPath) {
-        return !LaterBuiltIns.isFunction(builtIn.oid())
-                && !AvailableExtension.isOffPath(builtIn.oid(), schema, searchPath);
+    /// Whether a built-in routine of the same name competes with a user's routine.
+    boolean competes(RoutineDescriptor own, Schema schema, List<String> searchPath) {
+        return functions.named(own.name()).stream()
+                .anyMatch(each ->
+                        !LaterBuiltIns.predatesFunction(own, each.oid(), schema)
+                                && !AvailableExtension.isOffPath(each.oid(), schema, searchPath));
     }
 
     /// Whether a name can mean a built-in function: its schema is the function's, and its extension is installed.
@@ -132,7 +130,7 @@ public final class RoutineNames {
                         .orElse(null);
         if (mayBeBuiltIn
                 && builtIn != null
-                && (own == null || competes(builtIn, schema, searchPath))) {
+                && (own == null || !lookup.hides(own, signature.name(), builtIn.oid()))) {
             return (long) builtIn.oid();
         }
         if (own != null) {
