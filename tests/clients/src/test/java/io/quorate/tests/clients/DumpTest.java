@@ -347,7 +347,7 @@ class DumpTest {
                         "|event0|US 1",
                         "total|{leader_zone=asia,reference=true}",
                         "replica_zones=*",
-                        " *")
+                        "\n*\n")
                 .doesNotContain("|apart|");
 
         String dump = folder.resolve("dump.sql").toString();
