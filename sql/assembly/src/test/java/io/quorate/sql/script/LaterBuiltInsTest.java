@@ -17,6 +17,7 @@ import io.quorate.sql.type.Types;
 import io.quorate.sql.version.BuiltIn;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -154,7 +155,7 @@ final class LaterBuiltInsTest {
     void noNewFunctionHidesABuiltIn() {
         upgrade();
         run(AS_APP);
-        int checked = 0;
+        List<String> checked = new ArrayList<>();
         for (Routine builtIn : FUNCTIONS.all()) {
             List<String> types = declarable(builtIn.argumentTypes());
             if (LaterBuiltIns.isFunction(builtIn.oid())
@@ -173,10 +174,10 @@ final class LaterBuiltInsTest {
                         .as(signature)
                         .doesNotContain("own");
                 run("ROLLBACK");
-                checked++;
+                checked.add(builtIn.name());
             }
         }
-        assertThat(checked).isGreaterThan(300);
+        assertThat(checked).contains("lo_unlink", "to_tsvector", "uuidv7");
     }
 
     @Test
