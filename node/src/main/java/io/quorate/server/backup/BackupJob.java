@@ -10,8 +10,8 @@ import io.quorate.server.backup.format.Block;
 import io.quorate.server.backup.format.Manifest;
 import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.BackupStorage;
-import io.quorate.server.backup.storage.Folder;
 import io.quorate.sql.api.BackupService;
+import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
@@ -50,11 +50,18 @@ public final class BackupJob {
                     ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE);
 
     private final JobContext context;
+    private final BackupLocation location;
     private final BackupStorage storage;
     private final BackupDirectory directory;
     private final TaskRunner runner;
     private final long random;
     private long renewedNanos;
+
+    /// The identity of the cluster; 0 if it has none.
+    private long cluster;
+
+    /// The id of the location's newest backup, whose hold a full backup replaces; 0 if there is none.
+    private long newest;
 
     /// Whether the backup stores checkpoints.
     private boolean isResumable;
@@ -65,6 +72,7 @@ public final class BackupJob {
     /// @param random becomes the backup's id, which is never 0
     public BackupJob(JobContext context, BackupLocation location, long random) {
         this.context = context;
+        this.location = location;
         storage = location.storage();
         directory = new BackupDirectory(location);
         this.random = random;
@@ -95,6 +103,7 @@ public final class BackupJob {
         try (ClusterLink link = ClusterLink.open(context);
                 runner) {
             BackupService service = link.service();
+            checkLocation(link, !begun.isFull());
             // Fails for the backup of another cluster.
             service.hold(new BackupService.Point(begun.id(), begun.since()), HOLD_MILLIS);
             TaskRunner.Body<Manifest> rest =
@@ -123,8 +132,20 @@ public final class BackupJob {
                     random,
                     JobSpec.Kind.BACKUP,
                     description(!isIncremental),
-                    () -> takeAfter(isIncremental ? parent() : null, link.service(), keepHistory));
+                    () -> {
+                        checkLocation(link, isIncremental);
+                        return takeAfter(
+                                isIncremental ? parent() : null, link.service(), keepHistory);
+                    });
         }
+    }
+
+    /// Throws if the location is another cluster's, or the keys do not fit it.
+    private void checkLocation(ClusterLink link, boolean isIncremental) throws IOException {
+        LocationContents contents = LocationContents.read(location);
+        JobControl.Origin origin = contents.originAt(link.control());
+        newest = contents.requireWritable(origin, isIncremental);
+        cluster = origin == null ? 0 : origin.cluster();
     }
 
     private StoredBackup takeAfter(
@@ -156,11 +177,10 @@ public final class BackupJob {
             TaskRunner.Body<Manifest> export)
             throws IOException {
         long began = context.clock().nanos();
-        long replaced;
+        long replaced = parent == null ? newest : parent.backup();
         Manifest manifest;
         try {
-            replaced = parent == null ? newestId() : parent.backup();
-            manifest = export.run();
+            manifest = export.run().withCluster(cluster);
             runner.exchange();
             service.hold(new BackupService.Point(id, manifest.at()), keepHistory.toMillis());
             directory.requireNotOvertaken(partial.folder());
@@ -247,19 +267,6 @@ public final class BackupJob {
         return new BackupService.Point(chain.last().id(), chain.last().at());
     }
 
-    /// Of the backup whose hold a full one replaces; 0 if there is none.
-    private long newestId() throws IOException {
-        Folder newest = directory.newest();
-        StoredBackup backup =
-                newest == null
-                        ? null
-                        : directory.openIfReadable(
-                                newest,
-                                problem ->
-                                        context.output().accept("warning: " + problem.message()));
-        return backup == null ? 0 : backup.manifest().id();
-    }
-
     private Manifest begin(
             BackupService service, BackupFiles files, long id, BackupService.@Nullable Point parent)
             throws IOException {
@@ -285,7 +292,8 @@ public final class BackupJob {
                         plan.at(),
                         plan.nextId(),
                         List.of(),
-                        null);
+                        null,
+                        0);
         return export(
                 service,
                 files,

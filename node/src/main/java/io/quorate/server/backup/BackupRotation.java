@@ -1,15 +1,12 @@
 package io.quorate.server.backup;
 
 import io.quorate.common.codec.Fixed;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.format.StoredBackup;
-import io.quorate.server.backup.storage.Folder;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,32 +29,6 @@ public final class BackupRotation {
         directory = new BackupDirectory(location);
     }
 
-    /// Throws if the newest backup is another cluster's. A new, empty cluster with the settings of a lost one would
-    /// otherwise put its backups on top of those that are to be restored, and let them expire.
-    ///
-    /// @param isOwn judges a backup by its id
-    /// @param ownFolder of this cluster's last backup here, by which it is recognized if it is unreadable
-    public void requireOwnLocation(LongPredicate isOwn, String ownFolder) throws IOException {
-        // Creates a missing directory.
-        location.storage().lock().close();
-        Folder newest = directory.newest();
-        if (newest == null) {
-            return;
-        }
-        StoredBackup backup = directory.openIfReadable(newest, _ -> {});
-        if (backup == null
-                ? !newest.name().equals(ownFolder)
-                : !isOwn.test(backup.manifest().id())) {
-            throw new QuorateException(
-                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "the newest backup, "
-                                    + location.storage().pathOf(newest)
-                                    + ", is unreadable or from another cluster")
-                    .withHint(
-                            "Choose another location, or take one full backup there with quorate backup.");
-        }
-    }
-
     /// An incremental backup also precedes a full one that is due: a full one covers only its own timestamp.
     ///
     /// @param every the time between turns
@@ -66,6 +37,7 @@ public final class BackupRotation {
     public void turn(Duration every, Duration fullEvery, Consumer<Taken> taken) throws IOException {
         boolean hasIncrementals = every.compareTo(fullEvery) < 0;
         Duration keepHistory = hasIncrementals ? every.multipliedBy(2) : Duration.ZERO;
+        requireOwnLocation();
         StoredBackup resumed = resume(keepHistory);
         if (resumed != null) {
             taken.accept(taken(resumed));
@@ -91,6 +63,16 @@ public final class BackupRotation {
             }
         }
         taken.accept(take(false, keepHistory));
+    }
+
+    /// Each backup checks this too, but its refusal would first be answered with a full backup.
+    private void requireOwnLocation() throws IOException {
+        // Creates a missing directory.
+        location.storage().lock().close();
+        try (ClusterLink link = ClusterLink.open(context)) {
+            LocationContents contents = LocationContents.read(location);
+            contents.requireWritable(contents.originAt(link.control()), false);
+        }
     }
 
     /// Finishes the backup that an earlier turn has left; null if there is none that can be continued.

@@ -33,7 +33,10 @@ record ExportState(
         Manifest manifest, List<Lane> lanes, int lanesBegun, List<BackupService.Span> spans) {
     private static final Logger log = LoggerFactory.getLogger(ExportState.class);
     private static final String FILE = "checkpoint";
-    private static final Codec<ExportState> CODEC = Codecs.versioned(1, ExportState.class);
+    private static final Codec<ExportState> CODEC =
+            Codecs.versioned(
+                    1,
+                    Codecs.record(ExportState.class).with("manifest", Manifest.withoutCluster()));
 
     /// The keys of about one region, which one task after the other reads.
     ///

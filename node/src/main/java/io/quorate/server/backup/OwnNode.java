@@ -33,10 +33,6 @@ public record OwnNode(Env env, QuorateSql sql, MemoryPool memory, Cancellation c
         return run(() -> BackupWire.serve(sql.backupService(), request));
     }
 
-    public boolean knowsBackup(long backup) {
-        return run(() -> sql.knowsBackup(backup));
-    }
-
     @Override
     public void close() {}
 

@@ -245,7 +245,7 @@ public final class RestoreJob {
     }
 
     private BackupDirectory.Chain chainAt(@Nullable Timestamp at) throws IOException {
-        BackupDirectory.Chain chain = at == null ? directory.latest() : directory.covering(at);
+        BackupDirectory.Chain chain = at == null ? latest() : directory.covering(at);
         if (chain.at().millis() - context.clock().wallMillis()
                 > ClusterClock.Offsets.ORACLE_MILLIS_MAX) {
             context.output()
@@ -254,6 +254,20 @@ public final class RestoreJob {
                                     + Progress.time(chain.at())
                                     + ", is in the future. A cluster that is behind it must have no tables,"
                                     + " and its time is moved ahead. It is then degraded until the clocks catch up");
+        }
+        return chain;
+    }
+
+    private BackupDirectory.Chain latest() throws IOException {
+        BackupDirectory.Chain chain = directory.latest();
+        LocationContents contents = LocationContents.read(location);
+        contents.requireOneCluster();
+        if (contents.mayBeMixed()) {
+            context.output()
+                    .accept(
+                            "warning: these backups do not name their cluster. The newest is "
+                                    + chain.backups().getLast().path()
+                                    + "; if another cluster has written it, choose an earlier one with --time");
         }
         return chain;
     }

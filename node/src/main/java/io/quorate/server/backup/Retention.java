@@ -1,16 +1,19 @@
 package io.quorate.server.backup;
 
 import io.quorate.server.backup.format.Manifest;
-import io.quorate.server.backup.format.StoredBackup;
-import io.quorate.server.backup.storage.Folder;
+import io.quorate.sql.internal.backup.JobControl.Origin;
 import io.quorate.tso.internal.ClockHistory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Deletes the backups that no restore to a recent time needs.
 public final class Retention {
@@ -19,41 +22,63 @@ public final class Retention {
 
     private Retention() {}
 
-    /// Keeps the backups taken within `period` before the newest one, the two newest, and all that those build on.
-    /// A jump of the oracle's time does not count as age.
-    /// An unreadable backup has no known time, so it goes only once a later one has expired. Deletes the newest
-    /// first, so that an interruption leaves no backup without its parent.
-    @SuppressWarnings("try") // the lock is only held
-    public static void apply(BackupLocation location, Duration period, Consumer<String> output)
+    /// Keeps the cluster's backups taken within `period` before its newest one, its two newest, and all
+    /// that those build on. A jump of the oracle's time does not count as age. A backup that is
+    /// unreadable, or is not known to come from the cluster, is never deleted.
+    public static void apply(JobContext context, BackupLocation location, Duration period)
             throws IOException {
-        BackupDirectory directory = new BackupDirectory(location);
+        try (ClusterLink link = ClusterLink.open(context)) {
+            apply(
+                    location,
+                    contents -> contents.originAt(link.control()),
+                    period,
+                    context.output());
+        }
+    }
+
+    /// Deletes the newest first, so that an interruption leaves no backup without its parent.
+    ///
+    /// @param cluster gives null if the cluster cannot tell which backups are its own
+    @SuppressWarnings("try") // the lock is only held
+    static void apply(
+            BackupLocation location,
+            Function<LocationContents, @Nullable Origin> cluster,
+            Duration period,
+            Consumer<String> output)
+            throws IOException {
         try (Closeable lock = location.storage().lock()) {
+            LocationContents contents = LocationContents.read(location);
+            Origin origin = cluster.apply(contents);
+            Set<Long> own = origin == null ? Set.of() : contents.takenFrom(origin);
+            List<String> skipped = new ArrayList<>();
             Set<Long> parents = new HashSet<>();
             Manifest newer = null;
             long ageMillis = 0;
-            int readable = 0;
-            boolean hasExpired = false;
-            for (Folder folder : directory.finished().reversed()) {
-                StoredBackup backup = directory.openIfReadable(folder, _ -> {});
-                if (backup != null) {
-                    Manifest manifest = backup.manifest();
-                    readable++;
-                    ageMillis += newer == null ? 0 : millisBetween(manifest, newer);
-                    newer = manifest;
-                    if (parents.remove(manifest.id())
-                            || readable <= NEWEST_KEPT
-                            || ageMillis <= period.toMillis()) {
-                        if (!manifest.isFull()) {
-                            parents.add(manifest.parent());
-                        }
-                        continue;
-                    }
-                    hasExpired = true;
-                } else if (!hasExpired || !parents.isEmpty()) {
+            int count = 0;
+            for (LocationContents.Entry entry : contents.entries().reversed()) {
+                Manifest manifest = entry.manifest();
+                if (manifest == null || !own.contains(manifest.id())) {
+                    skipped.add(entry.folder().name());
                     continue;
                 }
-                location.storage().delete(folder);
-                output.accept(location.storage().pathOf(folder) + " has expired and is deleted");
+                count++;
+                ageMillis += newer == null ? 0 : millisBetween(manifest, newer);
+                newer = manifest;
+                if (parents.remove(manifest.id())
+                        || count <= NEWEST_KEPT
+                        || ageMillis <= period.toMillis()) {
+                    parents.add(manifest.parent());
+                } else {
+                    location.storage().delete(entry.folder());
+                    output.accept(
+                            location.storage().pathOf(entry.folder())
+                                    + " has expired and is deleted");
+                }
+            }
+            if (!skipped.isEmpty()) {
+                output.accept(
+                        "warning: these backups are unreadable or not known to be from this cluster, and do not expire: "
+                                + String.join(", ", skipped.reversed()));
             }
         }
     }

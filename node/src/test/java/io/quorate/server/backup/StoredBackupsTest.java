@@ -22,6 +22,7 @@ import io.quorate.server.backup.format.PageWriter;
 import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.DirectoryStorage;
 import io.quorate.server.backup.storage.Folder;
+import io.quorate.sql.internal.backup.JobControl.Origin;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
@@ -36,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -49,11 +51,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class StoredBackupsTest {
     private static final String OLD_KEY = "0f".repeat(32);
     private static final String NEW_KEY = "A7".repeat(32);
+    private static final long OWN = 5;
     private static final String ROW = "a row that must stay secret";
 
     @TempDir private Path root;
     private final MachineRandom random = new MachineRandom();
     private long lastId;
+    private long cluster = OWN;
     @Parameter BackupFormat format;
 
     @Test
@@ -204,7 +208,7 @@ final class StoredBackupsTest {
                     }
                 }
             }
-            Retention.apply(location, period, _ -> {});
+            retain(location, period);
             assertThat(location.storage().folders()).as("seed %d", seed).hasSameElementsAs(needed);
             for (StoredBackup backup : all) {
                 Timestamp at = backup.manifest().at();
@@ -223,16 +227,48 @@ final class StoredBackupsTest {
     }
 
     @Test
-    void anUnreadableBackupGoesOnlyAfterALaterOneHasExpired() throws IOException {
+    void retentionDeletesOnlyWhatIsKnownToBeTheClustersOwn() throws IOException {
         BackupLocation location = location(NEW_KEY);
         write(location(OLD_KEY), null, 1, 0);
+        cluster = 0;
         write(location, null, 2, 0);
-        write(location, null, 3, 0);
-        write(location, null, 4, 0);
-        Retention.apply(location, Duration.ofMinutes(2), _ -> {});
-        assertThat(location.storage().folders()).map(Folder::number).containsExactly(1, 2, 3, 4);
-        Retention.apply(location, Duration.ofMinutes(1), _ -> {});
-        assertThat(location.storage().folders()).map(Folder::number).containsExactly(3, 4);
+        StoredBackup forgotten = write(location(), null, 3, 0);
+        StoredBackup remembered = write(location, forgotten, 4, 0);
+        write(location, remembered, 5, 0);
+        format = BackupFormat.INDEXED;
+        cluster = OWN + 1;
+        write(location, null, 6, 0);
+        cluster = OWN;
+        for (int minute = 7; minute <= 9; minute++) {
+            write(location, null, minute, 0);
+        }
+        List<String> output = new ArrayList<>();
+        Origin origin = new Origin(OWN, List.of(remembered.manifest().id()));
+        Retention.apply(location, _ -> null, Duration.ofMillis(1), _ -> {});
+        assertThat(location.storage().folders()).hasSize(9);
+        Retention.apply(location, _ -> origin, Duration.ofMillis(1), output::add);
+        assertThat(location.storage().folders()).map(Folder::number).containsExactly(1, 2, 6, 8, 9);
+        assertThat(output.getLast())
+                .endsWith("do not expire: 000001-full, 000002-full, 000006-full");
+        assertThatThrownBy(LocationContents.read(location)::requireOneCluster)
+                .hasMessageContaining("more than one cluster");
+    }
+
+    @Test
+    void aBackupWithoutAKeyDoesNotFollowOneThatWasWrittenWithoutItByMistake() throws IOException {
+        write(location(OLD_KEY), null, 1, 0);
+        long plain = write(location(), null, 2, 0).manifest().id();
+        Origin origin = new Origin(OWN, List.of(plain));
+        assertThatThrownBy(() -> LocationContents.read(location()).requireWritable(origin, true))
+                .hasMessageContaining("is encrypted; give its key");
+        assertThat(LocationContents.read(location(OLD_KEY)).requireWritable(origin, false))
+                .isEqualTo(plain);
+    }
+
+    /// The cluster remembers all backups.
+    private void retain(BackupLocation location, Duration period) throws IOException {
+        Origin origin = new Origin(OWN, LongStream.rangeClosed(1, lastId).boxed().toList());
+        Retention.apply(location, _ -> origin, period, _ -> {});
     }
 
     private BackupLocation location(String... keys) throws IOException {
@@ -268,7 +304,8 @@ final class StoredBackupsTest {
                         at,
                         1,
                         index.roots(),
-                        null),
+                        null,
+                        cluster),
                 random);
     }
 

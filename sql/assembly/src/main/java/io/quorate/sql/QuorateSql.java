@@ -354,11 +354,6 @@ public final class QuorateSql
         return backups;
     }
 
-    /// Whether the backup with this id was taken from this cluster. That is known for a week after its hold ended.
-    public boolean knowsBackup(long backup) {
-        return backups.knows(backup);
-    }
-
     /// Knows which rows belong to no table any more. Once per engine.
     public Graveyard graveyard() {
         TemporaryRows temporary =

@@ -6,7 +6,7 @@ public enum BackupFormat {
     /// files, which share one key, and compresses with zlib.
     FLAT,
 
-    /// Manifest version 3. The manifest lists the roots of an index. Any node may write a file, which has a random name and a
+    /// Manifest versions 3 and 4. The manifest lists the roots of an index. Any node may write a file, which has a random name and a
     /// key of its own, and is compressed with Zstandard.
     INDEXED
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nextId above all object ids at `at`
 /// @param blocks in key order
 /// @param clocks null if the cluster recorded none
+/// @param cluster the identity of the cluster that it was taken from; 0 if that had none
 public record Manifest(
         BackupFormat format,
         @Fixed long id,
@@ -28,7 +29,8 @@ public record Manifest(
         Timestamp at,
         long nextId,
         List<Block> blocks,
-        @Nullable ClockHistory clocks) {
+        @Nullable ClockHistory clocks,
+        @Fixed long cluster) {
     private static final ByteSlice MAGIC = ByteSlice.utf8("QBKM");
 
     /// By version, from 1.
@@ -36,6 +38,7 @@ public record Manifest(
             List.of(
                     flat().without("clocks", null),
                     flat().with("clocks", Codecs.of(ClockHistory.class)),
+                    withoutCluster().without("format", BackupFormat.INDEXED),
                     Codecs.record(Manifest.class).without("format", BackupFormat.INDEXED));
 
     /// A page as versions 1 and 2 list it.
@@ -74,8 +77,13 @@ public record Manifest(
         }
     }
 
+    /// The layout of a checkpoint, and the base of versions 1 to 3.
+    public static RecordCodec<Manifest> withoutCluster() {
+        return Codecs.record(Manifest.class).without("cluster", 0L);
+    }
+
     private static RecordCodec<Manifest> flat() {
-        return Codecs.record(Manifest.class)
+        return withoutCluster()
                 .without("format", BackupFormat.FLAT)
                 .with(
                         "blocks",
@@ -95,14 +103,18 @@ public record Manifest(
     }
 
     public Manifest with(List<Block> newBlocks, @Nullable ClockHistory newClocks) {
-        return new Manifest(format, id, parent, since, at, nextId, newBlocks, newClocks);
+        return new Manifest(format, id, parent, since, at, nextId, newBlocks, newClocks, cluster);
+    }
+
+    public Manifest withCluster(long identity) {
+        return new Manifest(format, id, parent, since, at, nextId, blocks, clocks, identity);
     }
 
     ByteSlice encode() {
         int version =
                 switch (format) {
                     case FLAT -> clocks == null ? 1 : 2;
-                    case INDEXED -> 3;
+                    case INDEXED -> cluster == 0 ? 3 : 4;
                 };
         ByteWriter out = new ByteWriter();
         out.putRaw(MAGIC);

@@ -102,7 +102,6 @@ final class ScheduledRun {
                         ScheduledRun::report);
         try (BackupLocation location = schedule.location().open()) {
             BackupRotation rotation = new BackupRotation(context, location, env.random()::nextLong);
-            rotation.requireOwnLocation(this::isOwn, newest.folder());
             rotation.turn(
                     schedule.every(),
                     schedule.fullEvery(),
@@ -113,7 +112,7 @@ final class ScheduledRun {
                     });
             Duration retain = schedule.retain();
             if (retain != null) {
-                Retention.apply(location, retain, ScheduledRun::report);
+                Retention.apply(context, location, retain);
             }
             succeeded.complete(true);
         } catch (QuorateException failure) {
@@ -123,10 +122,6 @@ final class ScheduledRun {
         } catch (IOException | IllegalArgumentException failure) {
             logFailure(failure.toString(), null);
         }
-    }
-
-    private boolean isOwn(long backup) {
-        return backup == newest.id() || node.knowsBackup(backup);
     }
 
     private void logFailure(String reason, @Nullable String hint) {

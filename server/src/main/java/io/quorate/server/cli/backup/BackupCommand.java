@@ -61,7 +61,7 @@ public final class BackupCommand implements Callable<Integer> {
         try (BackupLocation location = access.open(target)) {
             new BackupJob(context, location, context.random().nextLong()).run(incremental, history);
             if (retained != null) {
-                Retention.apply(location, retained, context.output());
+                Retention.apply(context, location, retained);
             }
         }
         return 0;

@@ -222,11 +222,15 @@ public final class Backups implements BackupService {
         public Restored advanceRestore(Point point, Restored restored) {
             return restores.advance(point, restored);
         }
-    }
 
-    /// Whether the backup's [Hold] is still recorded.
-    public boolean knows(long backup) {
-        return own.call(transaction -> Hold.row(backup).read(transaction) != null);
+        @Override
+        public Origin origin(List<Long> backups) {
+            requireNoRestore();
+            return own.call(transaction ->
+                    new Origin(
+                            ClusterIdentity.of(transaction, env),
+                            Hold.recorded(transaction, backups)));
+        }
     }
 
     /// Throws if a restore has closed the cluster. Reads nothing while a database is open.

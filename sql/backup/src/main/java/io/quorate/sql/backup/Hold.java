@@ -6,6 +6,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.RecordTable;
 import io.quorate.txn.internal.StoredRecord;
+import java.util.List;
 
 /// A backup's limit on garbage collection, stored under `bh` and the backup's id. The record outlives the limit by a
 /// week, as proof that the backup was taken from this cluster.
@@ -19,6 +20,11 @@ record Hold(Timestamp at, long untilMillis) {
 
     static StoredRecord<Hold> row(long backup) {
         return TABLE.row(backup);
+    }
+
+    /// Returns those of the backups that still have a record.
+    static List<Long> recorded(InternalTransaction transaction, List<Long> backups) {
+        return backups.stream().filter(backup -> row(backup).read(transaction) != null).toList();
     }
 
     /// The lowest timestamp that is held at that time.

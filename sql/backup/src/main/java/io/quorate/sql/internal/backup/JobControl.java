@@ -33,6 +33,12 @@ public interface JobControl {
     /// Records how far the cluster's restore has come, unless it has come further, and returns what is recorded.
     Restored advanceRestore(BackupService.Point point, Restored restored);
 
+    /// Returns the cluster's identity, and which of these backups it remembers having taken.
+    Origin origin(List<Long> backups);
+
+    /// @param cluster never changes, except by a recovery; 0 while backups cannot name their cluster
+    record Origin(@Fixed long cluster, List<Long> remembered) {}
+
     /// @param driver chosen at random
     /// @param received the tasks whose outputs the node may forget
     record Update(

@@ -23,6 +23,7 @@ public record JobControlWire(UnaryOperator<ByteSlice> transport) implements JobC
     private static final Codec<JobControl.Status> STATUS = Codecs.of(JobControl.Status.class);
     private static final Codec<List<ByteSlice>> KEYS = Codecs.list(ByteSlice.class);
     private static final Codec<Restored> RESTORED = Codecs.of(Restored.class);
+    private static final Codec<Origin> ORIGIN = Codecs.of(Origin.class);
 
     sealed interface Call {}
 
@@ -37,6 +38,9 @@ public record JobControlWire(UnaryOperator<ByteSlice> transport) implements JobC
 
     @Tag(4)
     record AdvanceRestore(BackupService.Point point, Restored restored) implements Call {}
+
+    @Tag(5)
+    record GetOrigin(List<Long> backups) implements Call {}
 
     /// Throws PROTOCOL_VIOLATION for a malformed request, which then has no effect.
     public static ByteSlice serve(JobControl service, ByteSlice request) {
@@ -54,6 +58,7 @@ public record JobControlWire(UnaryOperator<ByteSlice> transport) implements JobC
             case Exchange exchange -> STATUS.write(service.exchange(exchange.update()), reply);
             case End end -> service.end(end.driver(), end.error());
             case Boundaries() -> KEYS.write(service.boundaries(), reply);
+            case GetOrigin get -> ORIGIN.write(service.origin(get.backups()), reply);
             case AdvanceRestore advance ->
                     RESTORED.write(
                             service.advanceRestore(advance.point(), advance.restored()), reply);
@@ -79,6 +84,11 @@ public record JobControlWire(UnaryOperator<ByteSlice> transport) implements JobC
     @Override
     public Restored advanceRestore(BackupService.Point point, Restored restored) {
         return RESTORED.read(call(new AdvanceRestore(point, restored)));
+    }
+
+    @Override
+    public Origin origin(List<Long> backups) {
+        return ORIGIN.read(call(new GetOrigin(backups)));
     }
 
     private ByteReader call(Call call) {

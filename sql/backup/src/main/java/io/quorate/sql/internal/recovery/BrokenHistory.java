@@ -12,10 +12,10 @@ import java.util.function.Function;
 
 /// Ends what relies on an unbroken history: backups and consumers may have transactions that a recovered cluster lacks.
 public final class BrokenHistory {
-    /// The holds by which the cluster knows its backups, restores of a database or table, the progress of a restore, schedules,
+    /// The identity and holds by which the cluster knows its backups, restores of a database or table, the progress of a restore, schedules,
     /// and the positions of subscriptions.
     private static final List<String> FORGOTTEN =
-            List.of("bh", "bi", "bp", "bs", SubscriptionRows.PREFIX);
+            List.of("bh", "bi", "bo", "bp", "bs", SubscriptionRows.PREFIX);
 
     private BrokenHistory() {}
 

@@ -211,7 +211,7 @@ final class S3BackupTest {
 
             backUp(url, location, 7, _ -> {});
             backUp(url, location, 9, _ -> {});
-            Retention.apply(location, Duration.ofMillis(1), _ -> {});
+            Retention.apply(context(url, _ -> {}), location, Duration.ofMillis(1));
             assertThat(server.keys(prefix + "/000001-")).isEmpty();
             RestoreJob restore = new RestoreJob(context(url, _ -> {}), location);
             restore.check(null);

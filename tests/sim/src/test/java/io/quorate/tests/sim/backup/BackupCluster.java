@@ -18,6 +18,7 @@ import io.quorate.server.backup.Gateways;
 import io.quorate.server.backup.JobContext;
 import io.quorate.server.backup.NodeTasks;
 import io.quorate.server.backup.RestoreJob;
+import io.quorate.server.backup.Retention;
 import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.sim.SimMachine;
@@ -211,6 +212,10 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    void retain(Path directory, Duration period) throws IOException {
+        Retention.apply(context(), location(directory), period);
     }
 
     boolean restore(Path directory, @Nullable Timestamp at) {

@@ -66,7 +66,7 @@ class BackupSimTest {
                     target.restore(directory, null);
                     assertThat(target.sql(SUM)).containsExactly("300 600");
                     assertThatThrownBy(() -> target.backup(directory, true, HOUR))
-                            .hasMessageContaining("does not know the previous backup");
+                            .hasMessageContaining("is not from this cluster");
                 });
     }
 

@@ -4,8 +4,6 @@ import static io.quorate.tests.sim.backup.BackupSimTest.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.server.backup.BackupLocation;
-import io.quorate.server.backup.Retention;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.PartialRestore.Selection;
 import io.quorate.tests.sim.Cluster;
@@ -82,7 +80,7 @@ class ClockStepTest {
                             .anyMatch(row -> row.contains(AHEAD));
                     softly.assertThat(cluster.sql(SLOT_STATUS)).containsExactly("reserved");
                     cluster.backup(directory, false, Duration.ZERO);
-                    Retention.apply(BackupLocation.of(directory), Duration.ofDays(14), _ -> {});
+                    cluster.retain(directory, Duration.ofDays(14));
                     softly.assertThat(directory.resolve("000001-full")).exists();
                     softly.assertAll();
                     assertThat(
@@ -93,7 +91,7 @@ class ClockStepTest {
                     // The time that passes after the step still counts.
                     cluster.sleep(Duration.ofSeconds(20));
                     assertThat(cluster.sql(SLOT_STATUS)).containsExactly("lost");
-                    Retention.apply(BackupLocation.of(directory), Duration.ofSeconds(3), _ -> {});
+                    cluster.retain(directory, Duration.ofSeconds(3));
                     assertThat(directory.resolve("000001-full")).doesNotExist();
                 });
     }

@@ -101,7 +101,7 @@ final class ScheduleSimTest {
                 target -> {
                     target.restore(directory, null);
                     assertThat(target.sql(SUM)).containsExactly("100 200");
-                    target.backup(directory, false, Duration.ofHours(1));
+                    folders().forEach(folder -> move(folder.name()));
                     schedule(target);
                     await(target, () -> target.counted(FINISHED) > 0);
                     assertThat(target.counted(FAILURES)).isZero();

@@ -1,0 +1,26 @@
+package io.quorate.sql.backup;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.env.Env;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StoredRecord;
+
+/// The random number by which backups name their cluster, stored under `bo`. No backup contains the
+/// row and a recovery deletes it, so a restored or recovered cluster has another one.
+record ClusterIdentity(@Fixed long id) {
+    private static final StoredRecord<ClusterIdentity> ROW =
+            new StoredRecord<>(ByteSlice.utf8("bo"), Codecs.versioned(1, ClusterIdentity.class));
+
+    /// Returns the number, and draws it at the first call. Returns 0 while the cluster's version is too low.
+    static long of(InternalTransaction transaction, Env env) {
+        ClusterIdentity identity = ROW.read(transaction);
+        if (identity == null && ClusterFeature.BACKUP_ORIGIN.isActive(env)) {
+            identity = new ClusterIdentity(env.random().nextLong() | 1);
+            ROW.write(transaction, identity);
+        }
+        return identity == null ? 0 : identity.id();
+    }
+}
