@@ -4,6 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
@@ -23,10 +25,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The tables that schema changes have dropped, truncated, transformed or brought back, and the dropped schemas and
-/// databases. Each such change overwrites one key, so the log is that key's versions, and garbage collection trims it.
+/// databases, and each DROP OWNED and REASSIGN OWNED. Each such change overwrites one key, so the log is that key's versions, and garbage collection trims it.
 public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
     static final ByteSlice KEY = ByteSlice.utf8("mi");
     private static final int FORM = 1;
+
+    /// As [#FORM], followed by the [OwnedChange]s.
+    private static final int FORM_WITH_OWNED = 2;
+
+    private static final Codec<List<OwnedChange>> OWNED = Codecs.list(OwnedChange.class);
     private static final long TIMEOUT_NANOS = 10_000_000_000L;
 
     /// The order is that of the stored numbers.
@@ -59,8 +66,16 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
         }
     }
 
+    /// A DROP OWNED or REASSIGN OWNED of one role, which dropped objects have missed.
+    ///
+    /// @param heir null for DROP OWNED
+    public record OwnedChange(
+            long database, Role role, @Nullable Role heir, boolean isBySuperuser) {
+        public record Role(long oid, String name) {}
+    }
+
     /// The entries of one transaction.
-    public record Commit(Timestamp at, List<Entry> entries) {
+    public record Commit(Timestamp at, List<Entry> entries, List<OwnedChange> owned) {
         /// The last snapshot that does not see it. Snapshots are even.
         public Timestamp before() {
             return new Timestamp((at.value() - 1) & ~1L);
@@ -69,9 +84,12 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
 
     /// @param readAt when the previous schema version was the newest
     public static void append(
-            InternalTransaction transaction, List<Entry> entries, Timestamp readAt) {
+            InternalTransaction transaction,
+            List<Entry> entries,
+            List<OwnedChange> owned,
+            Timestamp readAt) {
         ByteWriter out = new ByteWriter();
-        out.putByte(FORM);
+        out.putByte(owned.isEmpty() ? FORM : FORM_WITH_OWNED);
         out.putVarInt(entries.size());
         for (Entry entry : entries) {
             out.putByte(entry.kind().ordinal());
@@ -83,6 +101,9 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
                 out.putVarInt(entry.columns().size());
                 entry.columns().forEach(out::putVarInt);
             }
+        }
+        if (!owned.isEmpty()) {
+            OWNED.write(owned, out);
         }
         transaction.statement().overwrite(KEY, out.toSlice(), readAt);
     }
@@ -97,7 +118,7 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
             for (VersionPage.Cursor version = result.page().cursor(); version.next(); ) {
                 Cancellation.step();
                 ByteSlice value = Check.present(version.value(), "the log is never deleted");
-                T found = match.apply(new Commit(version.commit(), decode(value)));
+                T found = match.apply(decode(version.commit(), value));
                 if (found != null) {
                     return found;
                 }
@@ -145,10 +166,10 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
         }
     }
 
-    private static List<Entry> decode(ByteSlice value) {
+    private static Commit decode(Timestamp at, ByteSlice value) {
         ByteReader in = new ByteReader(value);
         int form = in.getByte();
-        if (form != FORM) {
+        if (form != FORM && form != FORM_WITH_OWNED) {
             throw new CorruptBytes("a list of dropped tables in the unknown form " + form);
         }
         Kind[] kinds = Kind.values();
@@ -167,8 +188,9 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
                             in.getString(),
                             kinds[kind] == Kind.TRANSFORMED ? readColumns(in) : List.of()));
         }
+        List<OwnedChange> owned = form == FORM ? List.of() : OWNED.read(in);
         in.expectEnd();
-        return entries;
+        return new Commit(at, entries, owned);
     }
 
     private static List<Integer> readColumns(ByteReader in) {

@@ -87,9 +87,16 @@ public final class DatabaseRestore {
         SchemaObjects placed = copies;
         changes.changeIn(database.oid(), _ -> placed);
         rows.finish();
-        roles.translateLargeObjects(databaseOid);
+        boolean isPrivate = roles.translateLargeObjects(databaseOid);
+        if (isPrivate) {
+            roles.warnOfPrivateCopy();
+        }
+        isPrivate |=
+                !keepsIds
+                        && roles.warnIfAccessChanged(
+                                Stream.concat(Stream.of(old), past.all().stream()));
         changes.put(
-                roles.warnIfAccessChanged(Stream.concat(Stream.of(old), past.all().stream()))
+                isPrivate
                         ? new RightsDescriptor(database.oid(), session.principal().oid(), List.of())
                         : roles.rightsOf(old.oid(), database.oid()));
         String comment =
@@ -130,13 +137,7 @@ public final class DatabaseRestore {
         }
         for (RightsDescriptor rights : old.rights().values()) {
             objects =
-                    objects.with(
-                            new RightsDescriptor(
-                                    rights.object(),
-                                    roles.requireOwner(rights.owner()),
-                                    rights.grants() == null
-                                            ? null
-                                            : roles.grants(rights.grants())));
+                    objects.with(roles.restored(rights.object(), rights.owner(), rights.grants()));
         }
         return objects.withoutOrphans(old, source.schema().database());
     }
@@ -167,10 +168,11 @@ public final class DatabaseRestore {
         for (TextSearchDescriptor configuration : database.searchConfigurations()) {
             database =
                     database.with(
-                            configuration.withOwner(roles.requireOwner(configuration.owner())));
+                            configuration.withOwner(
+                                    roles.ownerOf(configuration.oid(), configuration.owner())));
         }
         for (Publication publication : database.replication().publications()) {
-            long owner = roles.requireOwner(publication.owner());
+            long owner = roles.ownerOf(publication.oid(), publication.owner());
             database = database.with(publication.withOwner(owner));
         }
         return database;

@@ -39,7 +39,7 @@ public record History(
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
 
     /// A database at one timestamp. Its reader holds garbage collection back until it is closed.
-    record Snapshot(History history, InternalTransaction reader, Schema schema)
+    record Snapshot(History history, Timestamp at, InternalTransaction reader, Schema schema)
             implements AutoCloseable {
         RestoreSource source() {
             return sourceOf(schema.databaseOid());
@@ -48,7 +48,9 @@ public record History(
         /// Any database at the same timestamp.
         RestoreSource sourceOf(long database) {
             return new RestoreSource(
-                    schema.catalog().schema(database), history, reader.statement()::get);
+                    schema.catalog().schema(database),
+                    new RestoreSource.OwnPast(history, at),
+                    reader.statement()::get);
         }
 
         @Override
@@ -69,6 +71,7 @@ public record History(
             Snapshot snapshot =
                     new Snapshot(
                             this,
+                            at,
                             reader,
                             schemas.catalogAt(reader, schemas.catalog()).schema(database));
             isOpen = true;
@@ -137,17 +140,24 @@ public record History(
 
     /// The log's entries after a timestamp, by table.
     Map<Long, List<RemovalLog.Entry>> entriesAfter(Timestamp at) {
-        List<RemovalLog.Entry> entries = new ArrayList<>();
+        return commitsAfter(at).stream()
+                .flatMap(commit -> commit.entries().stream())
+                .collect(Collectors.groupingBy(RemovalLog.Entry::object));
+    }
+
+    /// The logged commits after a timestamp, newest first.
+    List<RemovalLog.Commit> commitsAfter(Timestamp at) {
+        List<RemovalLog.Commit> commits = new ArrayList<>();
         log().find(
                         schemas.newTimestamp(),
                         commit -> {
                             if (!commit.at().isAfter(at)) {
                                 return commit;
                             }
-                            entries.addAll(commit.entries());
+                            commits.add(commit);
                             return null;
                         });
-        return entries.stream().collect(Collectors.groupingBy(RemovalLog.Entry::object));
+        return commits;
     }
 
     static Set<Long> truncatedBy(RemovalLog.Commit commit) {

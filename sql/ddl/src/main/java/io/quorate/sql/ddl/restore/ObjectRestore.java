@@ -124,7 +124,17 @@ public final class ObjectRestore {
         numbers.translateCollations(collation -> locale.translated(collation, live));
         boolean closesTables = isPrivate && schemaOids.isEmpty();
         List<RightsDescriptor> rights = rightsOf(own.all(), closesTables, numbers);
-        rights.addAll(rightsOf(others, false, numbers));
+        for (CatalogObject object : others) {
+            if (selected.contains(object.oid()) || object instanceof DatabaseDescriptor.Extension) {
+                rights.addAll(rightsOf(List.of(object), false, numbers));
+            } else {
+                securablesOf(List.of(object))
+                        .forEach(each ->
+                                rights.add(
+                                        roles.rightsOfPrerequisite(
+                                                object, numbers.id(each.oid()))));
+            }
+        }
 
         requireTableNames();
         others.sort(Comparator.comparingInt(each -> NOTICE_ORDER.indexOf(each.catalogKind())));
@@ -166,15 +176,25 @@ public final class ObjectRestore {
         recompute(own.tables().values(), numbers);
         StoredStems.warn(tables.values(), past.database().valuesVersion(), session);
         // Only now, so that the restore runs the former owner's code as that role.
-        List<Securable> copied = securablesOf(own.all());
-        if (closesTables && copied.stream().anyMatch(roles::hasOtherOwnerNow)) {
+        if (closesTables) {
+            giveToLastOwners(securablesOf(own.all()), numbers);
+        }
+    }
+
+    private void giveToLastOwners(List<Securable> originals, Renumbering numbers) {
+        boolean hasMoved = false;
+        for (Securable original : originals) {
+            long copy = numbers.id(original.oid());
+            long owner = roles.lastOwnerOf(original.oid());
+            if (owner != Acls.owner(changes.known(), copy)) {
+                changes.put(new RightsDescriptor(copy, owner, null));
+                hasMoved = true;
+            }
+        }
+        if (hasMoved) {
             session.notice(
                     "00000",
-                    "the copy belongs to the current role, since its original has another owner now");
-            copied.forEach(each ->
-                    changes.put(
-                            new RightsDescriptor(
-                                    numbers.id(each.oid()), session.principal().oid(), null)));
+                    "the copy belongs to the role that has since become the owner of its original");
         }
     }
 
@@ -283,7 +303,9 @@ public final class ObjectRestore {
             rights.add(
                     isPrivate
                             ? new RightsDescriptor(
-                                    oid, roles.requireOwner(Acls.owner(past, object.oid())), null)
+                                    oid,
+                                    roles.ownerOf(object.oid(), Acls.owner(past, object.oid())),
+                                    null)
                             : roles.rightsOf(object.oid(), oid));
         }
         return rights;
@@ -365,7 +387,7 @@ public final class ObjectRestore {
                     case TextSearchDescriptor configuration ->
                             configuration
                                     .withName(schemaOid, configuration.name())
-                                    .withOwner(roles.requireOwner(configuration.owner()));
+                                    .withOwner(roles.ownerOf(old.oid(), configuration.owner()));
                     case CatalogObject other -> other;
                 };
         names.require(schema, object);

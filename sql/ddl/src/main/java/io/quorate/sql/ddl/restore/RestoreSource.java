@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.sequence.CounterStore;
+import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -18,15 +19,18 @@ import org.jspecify.annotations.Nullable;
 
 /// A database as it was, in the cluster's past or in a backup.
 ///
-/// @param history null for a backup
+/// @param ownPast null for a backup
 /// @param catalogRows gives the catalog's rows of that time, for the counters of sequences
 public record RestoreSource(
         Schema schema,
-        @Nullable History history,
+        @Nullable OwnPast ownPast,
         Function<ByteSlice, @Nullable ByteSlice> catalogRows) {
+    /// A moment in the cluster's own history.
+    public record OwnPast(History history, Timestamp at) {}
+
     /// Whether its oids mean the same objects in the live catalog. Otherwise only names relate them.
     boolean isOwnPast() {
-        return history != null;
+        return ownPast != null;
     }
 
     SequencePosition positionOf(SequenceDescriptor sequence) {

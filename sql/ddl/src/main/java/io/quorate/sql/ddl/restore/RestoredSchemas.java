@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
-import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -80,15 +79,7 @@ record RestoredSchemas(Schema past, Schema live, RestoredRoles roles, DdlSession
         roles.requireFormerOwner(Securable.of(old));
         SchemaTransaction changes = session.changes();
         changes.put(restored);
-        RightsDescriptor rights = roles.rightsOf(old.oid(), restored.oid());
-        // The initial grants of `public` are not stored.
-        changes.put(
-                old.oid() == Schema.PUBLIC_OID
-                        ? new RightsDescriptor(
-                                restored.oid(),
-                                rights.owner(),
-                                roles.grants(Acls.grants(past, Securable.of(old))))
-                        : rights);
+        changes.put(roles.lastRightsOf(old.oid(), restored.oid()));
         changes.comment(restored.address(), past.comments().get(old.address()));
         roles.putDefaultRights(live.databaseOid(), Map.of(old.oid(), restored.oid()));
     }

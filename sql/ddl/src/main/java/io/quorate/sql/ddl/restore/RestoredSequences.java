@@ -107,10 +107,10 @@ final class RestoredSequences {
             SequenceDescriptor old,
             RestoreSource source,
             DdlSession session) {
-        History history = source.history();
+        RestoreSource.OwnPast own = source.ownPast();
         SequencePosition position =
-                history != null && now.counter() == old.counter()
-                        ? history.storedPositionOf(now)
+                own != null && now.counter() == old.counter()
+                        ? own.history().storedPositionOf(now)
                         : session.positionOf(now);
         return isBehind(now, position, source.positionOf(old));
     }

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.restore;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.DeclaredDomains;
@@ -121,7 +120,9 @@ final class RowRewind {
                 continue;
             }
             if (old != null
-                    && !session.principal().hasPrivilegesOf(Acls.owner(past.schema(), old.oid()))) {
+                    && !session.principal().isSuperuser()
+                    && !Principal.of(past.schema(), session.principal().oid())
+                            .owns(Securable.of(old))) {
                 throw Principal.refusal(
                         "must have been owner of table " + table.name() + " at that time");
             }

@@ -24,6 +24,7 @@ import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
+import io.quorate.sql.catalog.store.RemovalLog.OwnedChange;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -201,6 +202,15 @@ public final class Ownership {
                                         heir == null ? "drop" : "reassign ownership of",
                                         role.name()));
             }
+            session.changes()
+                    .log(
+                            new OwnedChange(
+                                    session.changes().known().databaseOid(),
+                                    new OwnedChange.Role(role.oid(), role.name()),
+                                    heir == null
+                                            ? null
+                                            : new OwnedChange.Role(heir.oid(), heir.name()),
+                                    actor.isSuperuser()));
             if (heir == null) {
                 Schema schema = session.changes().known();
                 for (Securable object : ownedBy(role, schema)) {

@@ -13,7 +13,10 @@ import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.CatalogWriter;
 import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.ddl.placement.RuleChange;
+import io.quorate.sql.catalog.store.RemovalLog.OwnedChange;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogOverlay {
     private final CatalogStore store;
     private final CatalogEdits edits = new CatalogEdits();
+
+    /// These change no row of the catalog, but need a new version to be logged.
+    private final List<OwnedChange> ownedChanges = new ArrayList<>();
+
     private Catalog base;
     private Catalog working;
 
@@ -67,7 +74,12 @@ public final class CatalogOverlay {
     }
 
     boolean isEmpty() {
-        return edits.size() == 0;
+        return edits.size() == 0 && ownedChanges.isEmpty();
+    }
+
+    /// The transaction's DROP OWNED and REASSIGN OWNED so far, as a list to change.
+    List<OwnedChange> ownedChanges() {
+        return ownedChanges;
     }
 
     long bytes() {

@@ -85,7 +85,12 @@ public final class SchemaCommit {
             changes.loads().beforeCommit();
             publisher.awaitEveryoneAt(overlay.base().version());
             storageChanges.beforeCommit(
-                    overlay.base(), overlay.working(), transaction, newest.at(), reader);
+                    overlay.base(),
+                    overlay.working(),
+                    overlay.ownedChanges(),
+                    transaction,
+                    newest.at(),
+                    reader);
             ReferenceCatalog.declareChanges(overlay.base(), overlay.working(), transaction);
             result = overlay.writeTo(transaction, newest, manager.env().clusterVersion());
         } finally {

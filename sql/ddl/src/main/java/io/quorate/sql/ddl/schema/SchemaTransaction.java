@@ -21,6 +21,7 @@ import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.store.CatalogVersions;
+import io.quorate.sql.catalog.store.RemovalLog.OwnedChange;
 import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.internal.ClusterDefaults;
@@ -64,8 +65,8 @@ public final class SchemaTransaction {
     private boolean allowsNesting;
 
     /// The changes up to one moment.
-    public record Mark(int edits, SchemaLocks.Mark locks) {
-        public static final Mark NONE = new Mark(0, new SchemaLocks.Mark(0, 0));
+    public record Mark(int edits, int ownedChanges, SchemaLocks.Mark locks) {
+        public static final Mark NONE = new Mark(0, 0, new SchemaLocks.Mark(0, 0));
     }
 
     /// @param writes gives the pin of the rows that the transaction wrote, if any
@@ -158,6 +159,18 @@ public final class SchemaTransaction {
 
     public SchemaCommit commit() {
         return commit;
+    }
+
+    /// Logs a DROP OWNED or REASSIGN OWNED with the commit, if the cluster's version allows that.
+    public void log(OwnedChange change) {
+        if (ClusterFeature.OWNED_CHANGES.isActive(manager.env())) {
+            overlay.ownedChanges().add(change);
+        }
+    }
+
+    /// What [#log] has got so far.
+    public List<OwnedChange> ownedChanges() {
+        return List.copyOf(overlay.ownedChanges());
     }
 
     public StorageChanges storageChanges() {
@@ -257,7 +270,7 @@ public final class SchemaTransaction {
     }
 
     public Mark mark() {
-        return new Mark(overlay.mark(), locks.mark());
+        return new Mark(overlay.mark(), overlay.ownedChanges().size(), locks.mark());
     }
 
     /// Takes back the changes since a mark. Their blocks stay until a writer or the end lifts them.
@@ -266,6 +279,8 @@ public final class SchemaTransaction {
             loads.noteUndoneChanges();
         }
         locks.rollbackTo(mark.locks());
+        List<OwnedChange> owned = overlay.ownedChanges();
+        owned.subList(Math.min(mark.ownedChanges(), owned.size()), owned.size()).clear();
         overlay.rollbackTo(mark.edits());
         memory.force(overlay.bytes());
     }

@@ -125,6 +125,7 @@ public final class StorageChanges {
     void beforeCommit(
             Catalog before,
             Catalog after,
+            List<RemovalLog.OwnedChange> owned,
             InternalTransaction transaction,
             Timestamp newestAt,
             InternalTransaction reader) {
@@ -162,8 +163,8 @@ public final class StorageChanges {
             }
         }
         entries.addAll(droppedContainers(before, after));
-        if (!entries.isEmpty()) {
-            RemovalLog.append(transaction, entries, newestAt);
+        if (!entries.isEmpty() || !owned.isEmpty()) {
+            RemovalLog.append(transaction, entries, owned, newestAt);
         }
     }
 

@@ -323,7 +323,7 @@ class FlashbackTest {
         admin.run("FLASHBACK TABLE t" + asOf + " RENAME TO hidden");
         assertThat(other.ask("TABLE hidden")).isEqualTo("ERROR 42501");
         assertThat(other.ask("CREATE TEMP TABLE c AS SELECT * FROM t" + asOf + "; TABLE c"))
-                .isEmpty();
+                .isEqualTo("ERROR 42501");
 
         admin.run("ALTER TABLE t DISABLE ROW LEVEL SECURITY; REVOKE ALL ON t FROM ann");
         admin.run("FLASHBACK TABLE t" + asOf + " RENAME TO revoked");
