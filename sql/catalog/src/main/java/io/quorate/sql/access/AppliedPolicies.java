@@ -31,7 +31,17 @@ public final class AppliedPolicies {
     ///
     /// @param by [RequiredPrivileges#INVOKER], or the view whose owner's policies count
     /// @param policies null if that role is not limited
-    private record Use(long by, TableDescriptor table, @Nullable List<PolicyDescriptor> policies) {}
+    /// @param exemptsOwners whether FORCE ROW LEVEL SECURITY was suspended
+    record Use(
+            long by,
+            TableDescriptor table,
+            @Nullable List<PolicyDescriptor> policies,
+            boolean exemptsOwners) {
+        /// Returns the policies that the table had in the catalog of another principal.
+        @Nullable List<PolicyDescriptor> policiesFor(TableDescriptor version, Principal invoker) {
+            return policiesOf(version, by, invoker, exemptsOwners);
+        }
+    }
 
     private AppliedPolicies(List<Use> uses, boolean dependOnRole, boolean areLeftOut) {
         this.uses = uses;
@@ -41,6 +51,10 @@ public final class AppliedPolicies {
 
     public boolean dependOnRole() {
         return dependOnRole;
+    }
+
+    List<Use> uses() {
+        return uses;
     }
 
     boolean areLeftOut() {
@@ -66,7 +80,13 @@ public final class AppliedPolicies {
 
     /// Whether they serve the same roles as those of another binding of the statement.
     public boolean areLike(AppliedPolicies other) {
-        return uses.equals(other.uses);
+        return withoutExemptions().equals(other.withoutExemptions());
+    }
+
+    private List<Use> withoutExemptions() {
+        return uses.stream()
+                .map(use -> new Use(use.by(), use.table(), use.policies(), false))
+                .toList();
     }
 
     /// For `row_security = off`: throws INSUFFICIENT_PRIVILEGE if some table's rows are limited.
@@ -107,7 +127,7 @@ public final class AppliedPolicies {
         return policies;
     }
 
-    private static Principal readerOf(long by, Principal invoker) {
+    static Principal readerOf(long by, Principal invoker) {
         return by == RequiredPrivileges.INVOKER
                 ? invoker
                 : RequiredPrivileges.ownerOf(by, invoker.schema());
@@ -132,7 +152,12 @@ public final class AppliedPolicies {
             dependOnRole |= isEnabled || invoker.rowSecurityOf(table).isEnabled();
             return uses.computeIfAbsent(
                             List.of(by, table.oid()),
-                            _ -> new Use(by, table, policiesOf(table, by, invoker, exemptsOwners)))
+                            _ ->
+                                    new Use(
+                                            by,
+                                            table,
+                                            policiesOf(table, by, invoker, exemptsOwners),
+                                            exemptsOwners))
                     .policies();
         }
 

@@ -51,7 +51,7 @@ public final class RequiredPrivileges {
 
     /// @param by [#INVOKER] or a view
     /// @param columns empty if any will do; 0 stands for the whole relation
-    private record Need(long by, Securable object, Right right, int[] columns) {
+    record Need(long by, Securable object, Right right, int[] columns) {
         boolean isMetBy(Principal principal) {
             if (principal.has(right, object)) {
                 return true;
@@ -83,6 +83,14 @@ public final class RequiredPrivileges {
     public boolean needsWriteAccessTo(long relation) {
         return needs.stream()
                 .anyMatch(need -> need.object().oid() == relation && need.right() != Right.SELECT);
+    }
+
+    List<Need> needs() {
+        return needs;
+    }
+
+    List<String> namespaces() {
+        return namespaces;
     }
 
     public AppliedPolicies policies() {

@@ -36,10 +36,13 @@ final class StatisticsView {
         contents.ofSession(Schema.PG_CATALOG, "pg_stats", this::columns);
     }
 
-    /// Statistics hold values, so they are for those who may read the column in all rows.
+    /// Statistics hold values, so they are for those who may read the column in all rows. Those
+    /// of an older snapshot need that right at its time too.
     private void columns(SystemContext context, RowSet rows) {
         Schema schema = context.schema();
-        Principal reader = Principal.of(context);
+        Principal now = Principal.of(context);
+        List<Principal> readers =
+                now.isSuperuser() ? List.of(now) : List.of(now, Principal.of(schema, now.oid()));
         SessionFormat format =
                 SessionFormat.DEFAULT.withNames(
                         new CatalogNames(new ObjectIndex(schema), routines, List.of()));
@@ -49,13 +52,18 @@ final class StatisticsView {
                 continue;
             }
             TableStatistics statistics = table.statistics();
-            if (statistics == null || statistics.rows() == 0 || reader.isLimitedByPolicies(table)) {
+            if (statistics == null
+                    || statistics.rows() == 0
+                    || readers.stream().anyMatch(reader -> reader.isLimitedByPolicies(table))) {
                 continue;
             }
             for (ColumnDescriptor column : table.visibleColumns()) {
                 ColumnStatistics known = statistics.column(column.id());
                 if (known != null
-                        && reader.hasOnColumn(Right.SELECT, Securable.of(table), column.id())) {
+                        && readers.stream()
+                                .allMatch(reader ->
+                                        reader.hasOnColumn(
+                                                Right.SELECT, Securable.of(table), column.id()))) {
                     column(rows.row(), table, column, statistics.rows(), known, format);
                 }
             }

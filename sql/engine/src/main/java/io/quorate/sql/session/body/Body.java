@@ -433,7 +433,7 @@ final class Body implements BodyRunner {
                         .withPosition(1);
             }
             if (bound.simple() != null) {
-                bound.validate(version, session.principal());
+                bound.validate(version, session.principal(), bodies.planner());
             }
             return bound;
         } catch (QuorateException error) {

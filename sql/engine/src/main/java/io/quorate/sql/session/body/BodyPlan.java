@@ -243,8 +243,9 @@ final class BodyPlan implements BodyStatement, BodyExpression {
         }
 
         /// Checks the privileges of a simple expression, which then serves until names or the role change.
-        void validate(long version, Principal principal) {
+        void validate(long version, Principal principal, StatementPlanner planner) {
             recorded.result().privileges().check(principal);
+            planner.requirePastRights(recorded.result().privileges(), List.of());
             validAt = version;
         }
 

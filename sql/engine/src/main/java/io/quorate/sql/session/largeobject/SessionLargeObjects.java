@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
+import io.quorate.sql.access.PastAccess;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -288,7 +289,9 @@ public final class SessionLargeObjects {
         if (writes) {
             object.require(principal, Right.UPDATE);
         }
-        if (active.hasChosenSnapshot() && !principal.isSuperuser()) {
+        PastAccess past = active.pastAccessOf(principal);
+        if (past != null && !principal.isSuperuser()) {
+            object.require(past.then(), Right.SELECT);
             requireStillReadable(object, principal);
         }
     }

@@ -13,6 +13,7 @@ import io.quorate.common.error.Restart;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.trace.Step;
 import io.quorate.sql.access.AppliedPolicies;
+import io.quorate.sql.access.PastAccess;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
@@ -389,13 +390,22 @@ public final class StatementPlanner {
         if (!plan.locks().views().isEmpty() && session.settings().restrictsViews()) {
             refuseViews(plan, seen);
         }
-        if (seen.version() < principal.schema().version() && !principal.isSuperuser()) {
-            Principal then = Principal.of(seen, principal.oid());
-            if (session.transactions().active().hasChosenSnapshot()) {
-                plan.privileges().check(then);
-            } else if (plan.privileges().wereGrantedAfterChange(then, principal.schema())) {
-                throw SchemaPin.schemaChanged();
-            }
+        if (session.transactions().active().hasChosenSnapshot()) {
+            requirePastRights(plan.privileges(), plan.physical().access().scanned());
+        } else if (seen.version() < principal.schema().version()
+                && !principal.isSuperuser()
+                && plan.privileges()
+                        .wereGrantedAfterChange(
+                                Principal.of(seen, principal.oid()), principal.schema())) {
+            throw SchemaPin.schemaChanged();
+        }
+    }
+
+    /// Applies the rules of [PastAccess] if the client has chosen the transaction's snapshot.
+    public void requirePastRights(RequiredPrivileges required, List<TableDescriptor> scanned) {
+        PastAccess past = session.transactions().active().pastAccessOf(session.principal());
+        if (past != null) {
+            past.check(required, scanned, session.roles().borrower());
         }
     }
 

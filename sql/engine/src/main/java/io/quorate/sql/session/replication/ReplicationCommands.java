@@ -20,6 +20,7 @@ import io.quorate.sql.session.service.ClusterFunctions;
 import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.ActiveTransaction.Snapshot;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -94,6 +95,7 @@ public record ReplicationCommands(
         session.transactions().block().requireUsable();
         session.refreshSchema();
         slots.requirePrivilege();
+        slots.endExport();
         CommandTokens tokens = new CommandTokens(text);
         return switch (tokens.word()) {
             case "identify_system" -> identify(tokens);
@@ -141,7 +143,11 @@ public record ReplicationCommands(
         Slot slot = slots.create(name, plugin, isTemporary);
         Timestamp at = Lsn.snapshotOf(slot.confirmed());
         if (snapshot.equals("use")) {
-            session.transactions().starter().beginAt(at, feed.schemas().catalogAt(at), false);
+            session.transactions()
+                    .starter()
+                    .beginAt(at, feed.schemas().catalogAt(at), Snapshot.SHARED);
+        } else if (snapshot.equals("export")) {
+            slots.export(at);
         }
         return new Reply(
                 "CREATE_REPLICATION_SLOT",

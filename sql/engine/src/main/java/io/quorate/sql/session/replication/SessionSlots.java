@@ -23,11 +23,13 @@ import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.TableLockMode;
+import io.quorate.sql.session.service.SnapshotExports;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.tid.RowPositions;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,9 @@ public final class SessionSlots implements AutoCloseable {
     /// By name.
     private final Map<String, Slot> temporary = new TreeMap<>();
 
+    /// The snapshot of the last new slot, until the next replication command.
+    private @Nullable SnapshotExports exported;
+
     public SessionSlots(ChangeFeed feed, ClusterLocks allLocks, SessionScope session) {
         this.feed = feed;
         this.allLocks = allLocks;
@@ -59,6 +64,19 @@ public final class SessionSlots implements AutoCloseable {
         store = feed.slots();
         consumed = new ConsumedChanges(session.transactions().undo());
         effects = new SlotEffects(session.transactions().undo());
+    }
+
+    /// Lets other sessions share the snapshot of a new slot until [#endExport].
+    void export(Timestamp snapshot) {
+        exported = new SnapshotExports(session.transactions().locks(), session.schema(), snapshot);
+        exported.hold(SessionLocks.Scope.SESSION);
+    }
+
+    void endExport() {
+        if (exported != null) {
+            exported.release();
+            exported = null;
+        }
     }
 
     /// Waits for the running writers of published tables if it is the database's first slot. Its confirmed position is its

@@ -6,6 +6,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.PastAccess;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.bind.resolve.UserFunctions;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -285,18 +287,15 @@ public final class SessionRoutines {
         return roles.hasForeignCaller() && roles.distrusts(Acls.owner(schema, routine.oid()));
     }
 
-    /// AS OF SYSTEM TIME must not lend a role's privileges through a routine that no longer does.
+    /// A chosen snapshot must not lend a role's privileges through a routine that no longer does.
     private long definerOf(RoutineDescriptor routine, Schema schema) {
         long owner = Acls.owner(schema, routine.oid());
-        if (session.transactions().active().hasChosenSnapshot()
-                && session.transactions().active().readsPast()) {
-            Principal caller = session.principal();
-            RoutineDescriptor now = caller.schema().routine(routine.oid());
+        PastAccess past = session.transactions().active().pastAccessOf(session.principal());
+        if (past != null) {
+            Principal caller = Objects.requireNonNullElse(session.roles().borrower(), past.now());
             boolean isStillLent =
-                    now != null
-                            && now.attributes().isSecurityDefiner()
-                            && now.body().equals(routine.body())
-                            && Acls.owner(caller.schema(), now.oid()) == owner;
+                    past.isUnchanged(routine)
+                            && Acls.owner(past.now().schema(), routine.oid()) == owner;
             if (!isStillLent && !caller.hasPrivilegesOf(owner)) {
                 throw Securable.of(routine)
                         .denied()

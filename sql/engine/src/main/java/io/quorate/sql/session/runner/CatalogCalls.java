@@ -9,8 +9,10 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.history.HistoryFunctions;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.session.replication.SlotFunctions;
 import io.quorate.sql.session.service.ClusterFunctions;
+import io.quorate.sql.session.service.SnapshotExports;
 import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.setting.StringSyntax;
 import io.quorate.sql.session.state.SessionScope;
@@ -202,7 +204,12 @@ public final class CatalogCalls {
                     ErrorCode.ACTIVE_SQL_TRANSACTION,
                     "cannot export a snapshot from a subtransaction");
         }
-        return SnapshotNames.identifier(
-                schema.databaseOid(), withFreshSnapshot(transaction).statement().readTimestamp());
+        Timestamp snapshot = withFreshSnapshot(transaction).statement().readTimestamp();
+        if (!session.transactions().active().hasArbitrarySnapshot()) {
+            session.transactions().starter().requireGateway();
+            new SnapshotExports(session.transactions().locks(), schema, snapshot)
+                    .hold(SessionLocks.Scope.TRANSACTION);
+        }
+        return SnapshotNames.identifier(schema.databaseOid(), snapshot);
     }
 }

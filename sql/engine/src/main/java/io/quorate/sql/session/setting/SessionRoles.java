@@ -40,6 +40,9 @@ public final class SessionRoles {
     /// How many calls of [#asDefiner] are open.
     private int definers;
 
+    /// The caller of the outermost open [#asDefiner].
+    private @Nullable Principal borrower;
+
     /// The innermost call of [#restricted].
     private @Nullable RestrictedOperation restriction;
 
@@ -78,6 +81,11 @@ public final class SessionRoles {
             settingsVersion = settings.version();
         }
         return known;
+    }
+
+    /// The role that has called the running SECURITY DEFINER routines; null if none runs.
+    public @Nullable Principal borrower() {
+        return borrower;
     }
 
     public String currentUserName() {
@@ -194,12 +202,16 @@ public final class SessionRoles {
         Long before = substitute;
         Principal caller = principal();
         substitute = owner;
-        definers++;
+        if (definers++ == 0) {
+            borrower = caller;
+        }
         current = caller.oid() == owner ? caller : null;
         try {
             return work.get();
         } finally {
-            definers--;
+            if (--definers == 0) {
+                borrower = null;
+            }
             substitute = before;
             current = caller;
             settingsVersion = -1;

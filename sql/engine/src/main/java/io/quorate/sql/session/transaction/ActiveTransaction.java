@@ -3,6 +3,9 @@ package io.quorate.sql.session.transaction;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.PastAccess;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.session.setting.Settings;
@@ -30,16 +33,22 @@ public final class ActiveTransaction {
 
     private Snapshot snapshot = Snapshot.CURRENT;
 
+    /// The catalog of a snapshot that the client has named; null for any other.
+    private @Nullable Catalog chosen;
+
     private int hiddenRows;
 
     /// The age of a stale transaction's snapshot when it began; 0 for any other.
     private long readLagNanos;
 
     /// Where the transaction's snapshot comes from.
-    enum Snapshot {
+    public enum Snapshot {
         CURRENT,
         STALE,
+        /// From SET TRANSACTION SNAPSHOT, which can name any time.
         IMPORTED,
+        /// Imported from an exporter that still holds it, or taken with a new replication slot.
+        SHARED,
         AS_OF
     }
 
@@ -63,7 +72,22 @@ public final class ActiveTransaction {
 
     /// Whether the client named the snapshot, by AS OF SYSTEM TIME or SET TRANSACTION SNAPSHOT.
     public boolean hasChosenSnapshot() {
-        return snapshot == Snapshot.AS_OF || snapshot == Snapshot.IMPORTED;
+        return chosen != null;
+    }
+
+    /// Whether the client may have named any time of the past as the snapshot.
+    public boolean hasArbitrarySnapshot() {
+        return chosen != null && snapshot != Snapshot.SHARED;
+    }
+
+    /// Returns the rights of a role at the snapshot that the client has named; null without one.
+    public @Nullable PastAccess pastAccessOf(Principal now) {
+        return chosen == null
+                ? null
+                : new PastAccess(
+                        now,
+                        Principal.of(chosen.schema(now.schema().databaseOid()), now.oid()),
+                        snapshot == Snapshot.SHARED);
     }
 
     /// Whether the transaction reads a stale snapshot or one of AS OF SYSTEM TIME, and so takes no table locks and cannot write.
@@ -216,13 +240,21 @@ public final class ActiveTransaction {
     void setSnapshot(Snapshot source, long lagNanos) {
         snapshot = source;
         readLagNanos = lagNanos;
+        chosen = null;
+    }
+
+    void chooseSnapshot(Snapshot source, Catalog catalog) {
+        setSnapshot(source, 0);
+        chosen = catalog;
     }
 
     /// Puts a reader of the past in the transaction's place. The result ends that.
-    Runnable suspend(InternalTransaction reader) {
+    Runnable suspend(InternalTransaction reader, Catalog catalog) {
         InternalTransaction own = require();
         SchemaTransaction ownChanges = changes;
         Snapshot ownSnapshot = snapshot;
+        Catalog ownChosen = chosen;
+        chosen = catalog;
         transaction = reader;
         changes = null;
         snapshot = Snapshot.AS_OF;
@@ -230,6 +262,7 @@ public final class ActiveTransaction {
             transaction = own;
             changes = ownChanges;
             snapshot = ownSnapshot;
+            chosen = ownChosen;
         };
     }
 

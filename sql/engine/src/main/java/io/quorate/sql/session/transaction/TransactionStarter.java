@@ -194,13 +194,11 @@ public final class TransactionStarter {
     }
 
     /// Begins the transaction at a snapshot whose schema is `catalog`.
-    ///
-    /// @param isPast whether it comes from AS OF SYSTEM TIME
-    public void beginAt(Timestamp at, Catalog catalog, boolean isPast) {
+    public void beginAt(Timestamp at, Catalog catalog, Snapshot source) {
         Check.that(!active.hasSnapshot(), "a snapshot is chosen before the first query");
         allowFollowerReads(adopt(manager.beginAt(options(false, active.lockMode()), at)));
         guard.fixConfirmed(catalog);
-        active.setSnapshot(isPast ? Snapshot.AS_OF : Snapshot.IMPORTED, 0);
+        active.chooseSnapshot(source, catalog);
     }
 
     /// Closing it resumes the session's own transaction.
@@ -213,7 +211,7 @@ public final class TransactionStarter {
     ///
     /// @param catalog that of the reader's snapshot
     public Suspension readPast(InternalTransaction reader, Catalog catalog) {
-        Runnable resumeOwn = active.suspend(reader);
+        Runnable resumeOwn = active.suspend(reader, catalog);
         boolean wasUnused = isUnused;
         Runnable resumeGuard = guard.suspend(catalog);
 

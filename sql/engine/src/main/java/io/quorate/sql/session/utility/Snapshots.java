@@ -18,10 +18,12 @@ import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.service.SnapshotExports;
 import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.sql.session.transaction.ActiveTransaction.Snapshot;
 import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.VisibleSchema;
@@ -69,7 +71,14 @@ final class Snapshots {
                             + " REPEATABLE READ");
         }
         Timestamp snapshot = SnapshotNames.exported(identifier, database(), now());
-        starter.beginAt(snapshot, catalogAt(snapshot), false);
+        Catalog catalog = catalogAt(snapshot);
+        boolean isShared =
+                new SnapshotExports(
+                                session.transactions().locks(),
+                                catalog.schema(database()),
+                                snapshot)
+                        .isHeld();
+        starter.beginAt(snapshot, catalog, isShared ? Snapshot.SHARED : Snapshot.IMPORTED);
     }
 
     /// Makes the transaction a read-only one at the time in the modes of BEGIN or SET TRANSACTION, if there is one.
@@ -176,7 +185,7 @@ final class Snapshots {
         if (settings.forStatements().isolation() == Isolation.READ_COMMITTED) {
             settings.set("transaction_isolation", "repeatable read", false, phase);
         }
-        starter.beginAt(snapshot, catalog, true);
+        starter.beginAt(snapshot, catalog, Snapshot.AS_OF);
     }
 
     private void requireNoQuery(String what) {
