@@ -405,7 +405,7 @@ public final class StatementPlanner {
     public void requirePastRights(RequiredPrivileges required, List<TableDescriptor> scanned) {
         PastAccess past = session.transactions().active().pastAccessOf(session.principal());
         if (past != null) {
-            past.check(required, scanned, session.roles().borrower());
+            past.check(required, scanned, session.transactions().active().borrower());
         }
     }
 

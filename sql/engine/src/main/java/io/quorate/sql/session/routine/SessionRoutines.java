@@ -273,13 +273,17 @@ public final class SessionRoutines {
         trace.openSpan(env);
         try {
             return routine.attributes().isSecurityDefiner() || isDistrusted(routine, schema)
-                    ? session.roles()
-                            .asDefiner(
-                                    definerOf(routine, schema), () -> withSettings(settings, call))
+                    ? asOwner(definerOf(routine, schema), () -> withSettings(settings, call))
                     : withSettings(settings, call);
         } finally {
             trace.closeSpan(env, "routine", routine.name());
         }
+    }
+
+    private @Nullable Object asOwner(long owner, Supplier<@Nullable Object> call) {
+        return session.transactions()
+                .active()
+                .lendingTo(session.principal(), () -> session.roles().asDefiner(owner, call));
     }
 
     private boolean isDistrusted(RoutineDescriptor routine, Schema schema) {
@@ -292,7 +296,9 @@ public final class SessionRoutines {
         long owner = Acls.owner(schema, routine.oid());
         PastAccess past = session.transactions().active().pastAccessOf(session.principal());
         if (past != null) {
-            Principal caller = Objects.requireNonNullElse(session.roles().borrower(), past.now());
+            Principal caller =
+                    Objects.requireNonNullElse(
+                            session.transactions().active().borrower(), past.now());
             boolean isStillLent =
                     past.isUnchanged(routine)
                             && Acls.owner(past.now().schema(), routine.oid()) == owner;

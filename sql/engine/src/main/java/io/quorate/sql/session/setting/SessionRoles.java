@@ -40,9 +40,6 @@ public final class SessionRoles {
     /// How many calls of [#asDefiner] are open.
     private int definers;
 
-    /// The caller of the outermost open [#asDefiner].
-    private @Nullable Principal borrower;
-
     /// The innermost call of [#restricted].
     private @Nullable RestrictedOperation restriction;
 
@@ -81,11 +78,6 @@ public final class SessionRoles {
             settingsVersion = settings.version();
         }
         return known;
-    }
-
-    /// The role that has called the running SECURITY DEFINER routines; null if none runs.
-    public @Nullable Principal borrower() {
-        return borrower;
     }
 
     public String currentUserName() {
@@ -202,16 +194,12 @@ public final class SessionRoles {
         Long before = substitute;
         Principal caller = principal();
         substitute = owner;
-        if (definers++ == 0) {
-            borrower = caller;
-        }
+        definers++;
         current = caller.oid() == owner ? caller : null;
         try {
             return work.get();
         } finally {
-            if (--definers == 0) {
-                borrower = null;
-            }
+            definers--;
             substitute = before;
             current = caller;
             settingsVersion = -1;

@@ -36,6 +36,9 @@ public final class ActiveTransaction {
     /// The catalog of a snapshot that the client has named; null for any other.
     private @Nullable Catalog chosen;
 
+    /// The role that has called the outermost running SECURITY DEFINER routine, at such a snapshot.
+    private @Nullable Principal borrower;
+
     private int hiddenRows;
 
     /// The age of a stale transaction's snapshot when it began; 0 for any other.
@@ -78,6 +81,23 @@ public final class ActiveTransaction {
     /// Whether the client may have named any time of the past as the snapshot.
     public boolean hasArbitrarySnapshot() {
         return chosen != null && snapshot != Snapshot.SHARED;
+    }
+
+    public @Nullable Principal borrower() {
+        return borrower;
+    }
+
+    /// Runs a routine that lends its owner's rights to the caller, who is the [#borrower] meanwhile.
+    public @Nullable Object lendingTo(Principal caller, Supplier<@Nullable Object> routine) {
+        if (chosen == null || borrower != null) {
+            return routine.get();
+        }
+        borrower = caller;
+        try {
+            return routine.get();
+        } finally {
+            borrower = null;
+        }
     }
 
     /// Returns the rights of a role at the snapshot that the client has named; null without one.
