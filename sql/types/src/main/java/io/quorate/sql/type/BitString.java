@@ -227,6 +227,8 @@ public final class BitString implements Comparable<BitString> {
     /// The binary digits.
     @Override
     public String toString() {
+        // The digits take eight times the bytes of the value, in the builder and in the string.
+        ValueSize.count(2L * length);
         StringBuilder digits = new StringBuilder(length);
         for (int i = 0; i < length; i++) {
             digits.append(get(i) == 0 ? '0' : '1');

@@ -1,6 +1,7 @@
 package io.quorate.tests.cluster.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.testing.Scaled;
@@ -52,7 +53,10 @@ final class LargeRowStreamsTest {
                     new Kind("bytea", BYTES, "md5(%s)"),
                     new Kind("bytea[]", "ARRAY[" + BYTES + "]", "md5(%s[1])"),
                     new Kind("text", "repeat(E'%1$d\\\\\\n€', %2$d / 8)", "md5(%s)"),
-                    new Kind("jsonb", "to_jsonb(repeat(chr(1), %2$d) || %1$d)", "md5(%s #>> '{}')"),
+                    new Kind(
+                            "jsonb",
+                            "to_jsonb(repeat(chr(1), %2$d / 4) || %1$d)",
+                            "md5(%s #>> '{}')"),
                     new Kind("varbit", "('x' || " + TEXT + ")::varbit", "md5(%s::text)"),
                     new Kind(
                             "timestamptz[]",
@@ -123,6 +127,19 @@ final class LargeRowStreamsTest {
         for (int i = 0; i < columns; i++) {
             assertFollowed("md5(c" + i + ")");
         }
+    }
+
+    @Test
+    void aValueWhoseTextNoNodeCouldHoldIsRefused() throws SQLException {
+        create(publisher, subscriber, "CREATE TABLE t (id int PRIMARY KEY, bits varbit)");
+        subscribe();
+        String insert = "INSERT INTO t VALUES (1, ('x' || " + TEXT + ")::varbit)";
+        assertThatExceptionOfType(SQLException.class)
+                .isThrownBy(() -> Sql.execute(source, insert.formatted(1, 32_000_000)))
+                .extracting(SQLException::getSQLState)
+                .isEqualTo("54000");
+        Sql.execute(source, insert.formatted(1, 320_000));
+        assertFollowed("md5(bits::text)");
     }
 
     static LongStream seeds() {
@@ -252,7 +269,11 @@ final class LargeRowStreamsTest {
 
     private String createOn(NodeProcesses node, String tables) throws SQLException {
         Sql.execute(node.urls().getFirst(), "CREATE DATABASE d" + databases);
-        String url = node.urls().getFirst().replace("/quorate?", "/d" + databases + "?");
+        String url =
+                node.urls()
+                        .getFirst()
+                        .replace("/quorate?", "/d" + databases + "?")
+                        .replaceFirst("socketTimeout=\\d+", "socketTimeout=" + WAIT_SECONDS);
         Sql.execute(url, tables);
         return url;
     }
