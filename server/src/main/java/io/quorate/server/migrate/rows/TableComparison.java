@@ -60,9 +60,10 @@ public final class TableComparison {
         private final long[] high = new long[BUCKETS];
         private final long[] low = new long[BUCKETS];
 
-        void add(ByteBuffer key, byte[] line) {
+        void add(ByteBuffer key, ByteBuffer line) {
             int bucket = bucketOf(key);
-            ByteBuffer hash = ByteBuffer.wrap(digest.digest(line));
+            digest.update(line);
+            ByteBuffer hash = ByteBuffer.wrap(digest.digest());
             rows[bucket]++;
             high[bucket] += hash.getLong();
             low[bucket] += hash.getLong();
@@ -199,7 +200,7 @@ public final class TableComparison {
                 scope,
                 (key, line) -> {
                     if (buckets.get(bucketOf(key))) {
-                        String text = new String(line, 0, key.remaining(), StandardCharsets.UTF_8);
+                        String text = StandardCharsets.UTF_8.decode(key).toString();
                         long[] sums =
                                 byKey.computeIfAbsent(
                                         text.length() > KEY_CHARACTERS_MAX
@@ -208,7 +209,7 @@ public final class TableComparison {
                                         _ -> new long[columns.size() + 1]);
                         for (int i = 0, start = 0; i < columns.size(); i++) {
                             int end = endOfField(line, start);
-                            digest.update(line, start, end - start);
+                            digest.update(line.slice(start, end - start));
                             sums[i] += ByteBuffer.wrap(digest.digest()).getLong();
                             start = end + 1;
                         }
@@ -218,7 +219,7 @@ public final class TableComparison {
         return byKey;
     }
 
-    private void scan(SqlClient side, Scope scope, BiConsumer<ByteBuffer, byte[]> rows)
+    private void scan(SqlClient side, Scope scope, BiConsumer<ByteBuffer, ByteBuffer> rows)
             throws SQLException {
         side.beforeRead();
         for (String clause : scope.clauses) {
@@ -231,7 +232,7 @@ public final class TableComparison {
                         for (int i = 0; i < table.key().size(); i++) {
                             end = endOfField(line, end + 1);
                         }
-                        ByteBuffer key = ByteBuffer.wrap(line, 0, Math.max(0, end));
+                        ByteBuffer key = line.slice(0, Math.max(0, end));
                         if (!scope.excluded.contains(key)) {
                             rows.accept(key, line);
                         }
@@ -240,9 +241,9 @@ public final class TableComparison {
         side.afterRead();
     }
 
-    private static int endOfField(byte[] line, int start) {
+    private static int endOfField(ByteBuffer line, int start) {
         int end = start;
-        while (end < line.length && line[end] != '\t') {
+        while (end < line.limit() && line.get(end) != '\t') {
             end++;
         }
         return end;

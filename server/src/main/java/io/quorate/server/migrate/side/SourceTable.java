@@ -1,6 +1,8 @@
 package io.quorate.server.migrate.side;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -188,7 +190,8 @@ public record SourceTable(
     /// Streams some columns of the table's own rows, each as a line of COPY without its end.
     ///
     /// @param clause follows FROM
-    public void read(SqlClient side, List<String> selected, String clause, Consumer<byte[]> lines)
+    public void read(
+            SqlClient side, List<String> selected, String clause, Consumer<ByteBuffer> lines)
             throws SQLException {
         ByteWriter line = new ByteWriter();
         copyOut(
@@ -199,8 +202,12 @@ public record SourceTable(
                     int start = 0;
                     for (int i = 0; i < bytes.length; i++) {
                         if (bytes[i] == '\n') {
-                            line.putRaw(bytes, start, i - start);
-                            lines.accept(line.toSlice().toByteArray());
+                            // A whole line is not copied, since it may be large.
+                            ByteSlice end = ByteSlice.wrap(bytes, start, i - start);
+                            lines.accept(
+                                    (line.length() == 0 ? end : line.toSlice().concat(end))
+                                            .asByteBuffer()
+                                            .slice());
                             line.truncate(0);
                             start = i + 1;
                         }
