@@ -177,7 +177,7 @@ final class LaterBuiltInsTest {
                 checked.add(builtIn.name());
             }
         }
-        assertThat(checked).contains("lo_unlink", "to_tsvector", "uuidv7");
+        assertThat(checked).contains("lo_unlink", "lo_get", "uuidv7");
     }
 
     @Test
