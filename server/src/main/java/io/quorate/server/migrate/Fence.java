@@ -1,6 +1,7 @@
 package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.side.DatabaseSetting;
+import io.quorate.server.migrate.side.OwnersCode;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
 import io.quorate.sql.internal.replication.MigrationNames;
@@ -56,6 +57,20 @@ record Fence(Direction sides, String migration) {
                     """
                             .formatted(NAME);
 
+    /// Finds the fence's function unless a weaker role can change it. A trigger runs with the
+    /// writer's privileges, so no table may get such a role's function.
+    private static final String TRUSTED_FUNCTION =
+            """
+            SELECT 1 FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace
+            WHERE nspname = '%s' AND proname = 'refuse' AND pronargs = 0 AND NOT (%s OR %s)
+            """
+                    .formatted(
+                            NAME, OwnersCode.isWeaker("nspowner"), OwnersCode.isWeaker("proowner"));
+
+    private static final String FOREIGN_FUNCTION =
+            "the function %1$s.refuse() is missing, or a weaker role can change it; drop the schema %1$s with CASCADE"
+                    .formatted(NAME);
+
     /// @param migration the migration that raised the fence
     /// @param earlierDefault the database's own `default_transaction_read_only`, or [#NO_DEFAULT]
     private record Mark(String migration, String earlierDefault) {
@@ -93,6 +108,8 @@ record Fence(Direction sides, String migration) {
                 new ArrayList<>(List.of(DatabaseSetting.READ_ONLY.assignment(nameOf(side), "on")));
         if (markOf(side) == null) {
             statements.add(CREATE_FUNCTION);
+        } else if (side.exists(OPEN_TABLES) && !side.exists(TRUSTED_FUNCTION)) {
+            obstacles.add(FOREIGN_FUNCTION);
         }
         for (String statement : statements) {
             side.execute("BEGIN");
@@ -144,9 +161,13 @@ record Fence(Direction sides, String migration) {
         commitMark(side);
         new OtherSessions(sides, migration).end();
         if (!side.isQuorate()) {
+            List<String> tables = side.column(OPEN_TABLES);
+            if (!tables.isEmpty() && !side.exists(TRUSTED_FUNCTION)) {
+                throw new IllegalStateException(FOREIGN_FUNCTION);
+            }
             // Only the holder of the share locks can get the lock that a new trigger needs. The
             // triggers commit as the locks end, so they also stop a writer that has just queued.
-            for (String table : side.column(OPEN_TABLES)) {
+            for (String table : tables) {
                 lock.holder()
                         .execute(
                                 "CREATE OR REPLACE TRIGGER %1$s BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON %2$s EXECUTE FUNCTION %1$s.refuse()"

@@ -49,7 +49,7 @@ public final class OwnersCode {
     private OwnersCode() {}
 
     /// Returns a condition on a column with the oid of a role.
-    static String isWeaker(String role) {
+    public static String isWeaker(String role) {
         return """
         NOT pg_has_role(CASE %1$s WHEN 'pg_database_owner'::regrole::oid
             THEN (SELECT datdba FROM pg_database WHERE datname = current_database()) ELSE %1$s END, current_user, 'MEMBER')\

@@ -146,7 +146,7 @@ final class SwitchTest {
     void aWriterBehindTheLocksDoesNotCommit() throws Exception {
         create("waiting", SHOP);
         assertKilled(() -> at(FENCED, SwitchTest::kill).finish(false));
-        finishWithWaitingWriter();
+        finishWithWaitingWriter(from);
     }
 
     @Test
@@ -214,9 +214,28 @@ final class SwitchTest {
         assertRefusesWrites(superuser);
     }
 
+    /// A trigger runs its function with the writer's privileges.
+    @Test
+    void noTableGetsAFunctionOfTheDatabasesOwner() throws Exception {
+        create("owned", SHOP + "; ALTER DATABASE owned OWNER TO app");
+        Sql.execute(
+                as("app"),
+                """
+                CREATE SCHEMA quorate_fence; COMMENT ON SCHEMA quorate_fence IS 'quorate_fence other -';
+                CREATE FUNCTION quorate_fence.refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'
+                """);
+        assertThatThrownBy(() -> migration().finish(false))
+                .hasMessageContaining("drop the schema quorate_fence");
+        assertThat(Sql.longs(from, "SELECT count(*) FROM pg_trigger")).containsExactly(0L);
+
+        write(from, "DROP SCHEMA quorate_fence CASCADE");
+        migration().finish(false);
+        assertRefusesWrites(from);
+    }
+
     @Test
     void aPromotionGuardsTheOldPrimary(@TempDir Path data) throws Exception {
-        try (LocalNode primary = new LocalNode(data)) {
+        try (LocalNode primary = new LocalNode(data, 3)) {
             database = "promoted";
             from = primary.url(database);
             to = node.url(database);
@@ -233,7 +252,7 @@ final class SwitchTest {
             assertKilled(() -> at(FENCED, SwitchTest::kill).finish(false));
             assertRefusesWrites(from);
             assertRefusesWrites(to);
-            finishWithWaitingWriter();
+            finishWithWaitingWriter(primary.url(database, 2));
             run(0, "standby", "promote");
 
             Sql.execute(
@@ -244,10 +263,10 @@ final class SwitchTest {
     }
 
     /// Lets a writer queue behind the locks after the last comparison.
-    private void finishWithWaitingWriter() throws Exception {
+    private void finishWithWaitingWriter(String url) throws Exception {
         FutureTask<Boolean> writer =
                 new FutureTask<>(() -> {
-                    write(from, "INSERT INTO t VALUES (99)");
+                    write(url, "INSERT INTO t VALUES (99)");
                     return true;
                 });
         at(
@@ -265,7 +284,7 @@ final class SwitchTest {
                 .finish(false);
         assertThatThrownBy(writer::get).hasCauseInstanceOf(SQLException.class);
         assertThat(Sql.longs(from, IDS)).containsExactly(1L);
-        assertRefusesWrites(from);
+        assertRefusesWrites(url);
         write(to, "INSERT INTO t DEFAULT VALUES");
     }
 
