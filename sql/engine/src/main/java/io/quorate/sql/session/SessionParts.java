@@ -216,7 +216,10 @@ final class SessionParts implements AutoCloseable {
                                 services.planning().planner()));
         SessionRoutines routines =
                 new SessionRoutines(
-                        services.env(), session, libraries(services, session, this::runner));
+                        services.env(),
+                        session,
+                        libraries(services, session, this::runner),
+                        commands);
         slots = new SessionSlots(services.feed(), services.coordination().locks(), session);
         functions =
                 new SessionFunctions(

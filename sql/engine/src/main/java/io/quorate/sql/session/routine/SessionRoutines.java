@@ -25,6 +25,7 @@ import io.quorate.sql.routine.SqlLanguage;
 import io.quorate.sql.routine.TypedRoutine;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.stored.CommandCode;
 import io.quorate.sql.type.ValueSize;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -48,6 +49,7 @@ public final class SessionRoutines {
 
     private final Env env;
     private final SessionScope session;
+    private final CommandCode commands;
     private final Map<String, Language> languages;
     private final Function<RoutineDescriptor, Language> libraries;
     private final Map<Integer, List<Known>> known = new HashMap<>();
@@ -86,7 +88,11 @@ public final class SessionRoutines {
 
     /// @param libraries gives the implementation of a routine with `LANGUAGE c`
     public SessionRoutines(
-            Env env, SessionScope session, Function<RoutineDescriptor, Language> libraries) {
+            Env env,
+            SessionScope session,
+            Function<RoutineDescriptor, Language> libraries,
+            CommandCode commands) {
+        this.commands = commands;
         this.libraries = libraries;
         this.env = env;
         this.session = session;
@@ -272,9 +278,10 @@ public final class SessionRoutines {
         Trace trace = Trace.current();
         trace.openSpan(env);
         try {
+            Supplier<@Nullable Object> body = () -> withSettings(settings, call);
             return routine.attributes().isSecurityDefiner() || isDistrusted(routine, schema)
-                    ? asOwner(definerOf(routine, schema), () -> withSettings(settings, call))
-                    : withSettings(settings, call);
+                    ? asOwner(definerOf(routine, schema), body)
+                    : commands.<@Nullable Object>run(routine.oid(), schema, body);
         } finally {
             trace.closeSpan(env, "routine", routine.name());
         }
