@@ -119,12 +119,13 @@ class LayoutTest {
             String fromModule = Code.moduleOf(from.getPackageName());
             String toModule = Code.moduleOf(to.getPackageName());
             String toPackage = to.getPackageName();
-            // The tools are clients of the database: only the command line starts them. All clients
-            // share the class that secures their sessions.
+            // The tools are clients of the database: only the command line starts them. The
+            // module's
+            // root package has what all clients share.
             boolean door =
                     toModule.equals("tools")
                             ? from.getPackageName().startsWith(OWN + "server.cli")
-                                    || to.getName().startsWith(OWN + "tools.CommandSessions")
+                                    || toPackage.equals(OWN + toModule)
                             : toPackage.equals(OWN + toModule)
                                     || toPackage.equals(OWN + toModule + ".api")
                                     || toPackage.startsWith(OWN + toModule + ".internal")
