@@ -41,6 +41,10 @@ public final class TableReads {
             """
                     .formatted(VIEW, OwnersCode.isWeaker("relowner"));
 
+    /// Only a superuser can give a function to a role that could not create it.
+    private static final String LACKS_TEMPORARY =
+            "SELECT 1 FROM pg_roles WHERE rolname = current_user AND NOT rolsuper AND NOT has_database_privilege(?::regrole, current_database(), 'TEMPORARY')";
+
     private static final String FUNCTION =
             """
             GRANT SELECT ON %1$s TO %2$s;
@@ -117,7 +121,14 @@ public final class TableReads {
                     "a relation was replaced while it was read: " + String.join(", ", relations),
                     "40001");
         }
-        side.execute(FUNCTION.formatted(VIEW, owners.getFirst()));
+        String owner = owners.getFirst();
+        if (side.exists(LACKS_TEMPORARY, owner)) {
+            throw new SQLException(
+                    "tables are read as their owner, so %s needs TEMPORARY on the source's database"
+                            .formatted(owner),
+                    "42501");
+        }
+        side.execute(FUNCTION.formatted(VIEW, owner));
         return THROUGH_FUNCTION;
     }
 }
