@@ -115,7 +115,7 @@ record Preparation(
         if (MigrationState.read(cluster, target.database()) == null) {
             connection = connection.toDatabase(cluster.value("SELECT current_database()"));
         }
-        ReverseStream.obstacles(from, from, connection)
+        ReverseStream.obstacles(from, from, connection, consent)
                 .forEach(obstacle -> findings.add(Kind.BLOCKER, "--reverse would fail", obstacle));
     }
 

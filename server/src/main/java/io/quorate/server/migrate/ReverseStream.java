@@ -2,6 +2,7 @@ package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.OwnersCode;
+import io.quorate.server.migrate.side.SchemaGuard;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
 import io.quorate.server.migrate.side.StreamProbe;
@@ -65,7 +66,8 @@ record ReverseStream(Move move) {
     /// Returns what would keep the stream from working. It changes neither side.
     ///
     /// @param to the new database, or the source itself until that exists
-    static List<String> obstacles(SqlClient from, SqlClient to, SubscriberConnection connection)
+    static List<String> obstacles(
+            SqlClient from, SqlClient to, SubscriberConnection connection, Consent consent)
             throws SQLException {
         List<String> obstacles = new ArrayList<>();
         if (!from.exists(MAY_SUBSCRIBE)) {
@@ -100,8 +102,8 @@ record ReverseStream(Move move) {
             obstacles.add(
                     "the stream would write as the role that the source's database sets; run ALTER DATABASE ... RESET role");
         }
-        if (!from.isQuorate() && (!appliesAsOwners(from) || from.exists(CLOSED_TO_OWNER))) {
-            obstacles.addAll(OwnersCode.inWrites(from));
+        if (writesAsUser(from)) {
+            obstacles.addAll(writersObstacles(from, consent));
         }
         List<List<String>> forbidden = from.rows(FORBIDDEN_CHANGES);
         Set<List<String>> granted =
@@ -112,6 +114,22 @@ record ReverseStream(Move move) {
                         "the source's user must be allowed to %s all rows of %s"
                                 .formatted(change.get(2), change.get(3)));
             }
+        }
+        return obstacles;
+    }
+
+    private static boolean writesAsUser(SqlClient from) throws SQLException {
+        return !from.isQuorate() && (!appliesAsOwners(from) || from.exists(CLOSED_TO_OWNER));
+    }
+
+    /// Returns the ways in which a weaker role could use a stream that writes as the source's user.
+    private static List<String> writersObstacles(SqlClient from, Consent consent)
+            throws SQLException {
+        List<String> obstacles = new ArrayList<>(OwnersCode.inWrites(from));
+        SchemaGuard trial = new SchemaGuard(from, "quorate_migrate_trial");
+        if (!consent.acceptsWiderAccess() && trial.isNeeded() && !trial.isPossible()) {
+            obstacles.add(
+                    "the stream would write as the source's user, who cannot create the event trigger that keeps the tables' owners from adding code to it; use a superuser, or pass --accept-wider-access");
         }
         return obstacles;
     }
@@ -128,7 +146,11 @@ record ReverseStream(Move move) {
     void check(String connectionString) throws SQLException {
         drop();
         List<String> obstacles =
-                obstacles(move.from(), move.to(), new SubscriberConnection(connectionString));
+                obstacles(
+                        move.from(),
+                        move.to(),
+                        new SubscriberConnection(connectionString),
+                        move.consent());
         if (!obstacles.isEmpty()) {
             throw new IllegalStateException(
                     "--reverse would fail:\n" + String.join("\n", obstacles));
@@ -224,19 +246,44 @@ record ReverseStream(Move move) {
     }
 
     /// Lets the stream write as the source's user if a table's owner cannot. That is not the default, because the owners' code
-    /// would run with that user's rights. [#obstacles] has found none.
+    /// would run with that user's rights.
     private void chooseWriter() throws SQLException {
         SqlClient from = move.from();
-        if (from.isQuorate() || !appliesAsOwners(from)) {
+        if (!writesAsUser(from)) {
             return;
         }
-        List<String> tables = from.column(CLOSED_TO_OWNER);
-        if (!tables.isEmpty()) {
+        keepOwnersCodeOut();
+        if (appliesAsOwners(from)) {
             from.execute("ALTER SUBSCRIPTION " + name() + " SET (run_as_owner = true)");
             move.out()
                     .accept(
                             "The reverse stream writes as the source's user, because it cannot write as the owner of "
-                                    + tables.getFirst());
+                                    + from.value(CLOSED_TO_OWNER));
+        }
+    }
+
+    /// Raises the guard, and then looks for the code that was added since [#check].
+    private void keepOwnersCodeOut() throws SQLException {
+        SchemaGuard guard = guard();
+        if (!guard.isNeeded()) {
+            return;
+        }
+        if (guard.isPossible()) {
+            guard.create();
+            new OtherSessions(move.forward(), move.state().name()).end();
+            move.out()
+                    .accept("Only the source's user can change its schema while the stream exists");
+        } else {
+            move.out()
+                    .accept(
+                            "WARNING: code that an owner adds to a table of the source will run as the source's user; keep the owners out until you detach");
+        }
+        List<String> obstacles = writersObstacles(move.from(), move.consent());
+        if (!obstacles.isEmpty()) {
+            throw new IllegalStateException(
+                    "the move has finished, but the reverse stream was not started:\n"
+                            + String.join("\n", obstacles)
+                            + "\nRemove the cause and repeat this command, or run `quorate migrate detach`.");
         }
     }
 
@@ -254,6 +301,13 @@ record ReverseStream(Move move) {
             probe().drop();
             replication.drop();
         }
+        if (!replication.exists()) {
+            guard().drop();
+        }
+    }
+
+    private SchemaGuard guard() {
+        return new SchemaGuard(move.from(), move.state().name());
     }
 
     private StreamProbe probe() {

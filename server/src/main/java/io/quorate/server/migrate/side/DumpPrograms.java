@@ -43,6 +43,7 @@ public record DumpPrograms(@Nullable Path directory) {
                         .filter(each ->
                                 !each.endsWith(
                                         " EXECUTE FUNCTION " + MigrationNames.FENCE + ".refuse()"))
+                        .filter(each -> !each.matches(SchemaGuard.IN_DUMP))
                         .toList());
     }
 

@@ -10,8 +10,9 @@ import java.util.UUID;
 ///
 /// @param name of the subscription, its publication, and the table's schema
 public record StreamProbe(Tasks tasks, SqlClient publisher, SqlClient subscriber, String name) {
-    /// Matches [#name], both as a regular expression and as a pattern of `pg_dump`.
-    static final String SCHEMA_PATTERN = "quorate_[0-9a-f]{16}_back";
+    /// Matches [#name] and the schema of a [SchemaGuard], both as a regular expression and as a
+    /// pattern of `pg_dump`.
+    static final String SCHEMA_PATTERN = "quorate_[0-9a-f]{16}_(back|guard)";
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 

@@ -52,6 +52,7 @@ class CommandSessionsTest {
                     // They choose a path.
                     "CommandSessions",
                     "WorkloadSchema",
+                    "SchemaGuard",
                     "SltCampaign",
                     "LastStatements",
                     "TrialRun",

@@ -8,6 +8,8 @@ import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.console.ConsoleApi;
 import io.quorate.server.console.RequestGuard;
 import io.quorate.server.console.Site;
+import io.quorate.server.migrate.side.SqlClient;
+import io.quorate.server.migrate.side.Target;
 import io.quorate.server.net.http.HttpListener;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.testing.Prerequisite;
@@ -23,6 +25,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,13 +150,17 @@ final class CommandTrapsTest {
             Sql.execute(from, "ALTER DATABASE shop RESET role");
             move(0, "migrate", "finish", "--reverse");
             String check = "ALTER TABLE trap.t ADD CONSTRAINT c CHECK (trap.fire('check') = 0)";
-            Sql.execute(from, check);
+            assertThatThrownBy(() -> Sql.execute(from, check))
+                    .as("the stream would run the check as the superuser")
+                    .hasMessageContaining("while this database follows Quorate");
+            Sql.execute(superuser, check);
             Sql.execute(to, check + "; INSERT INTO trap.t VALUES (1)");
             assertThat(move(1, "migrate", "revert")).contains("trap.t calls trap.fire(text)");
-            for (String side : List.of(from, to)) {
+            for (String side : List.of(superuser, to)) {
                 Sql.execute(side, "ALTER TABLE trap.t DROP CONSTRAINT c");
             }
             move(0, "migrate", "revert");
+            Sql.execute(from, "ALTER TABLE trap.t ADD CHECK (n > 0)");
             assertThat(Sql.longs(from, "SELECT n FROM trap.t")).containsExactly(1L);
             assertThat(Traps.isSprung(from)).isFalse();
 
@@ -190,6 +197,63 @@ final class CommandTrapsTest {
             assertThat(Traps.isSprung(to)).isFalse();
 
             assertSprings(standby.url(SHOP), "TRUNCATE trap.watched");
+        }
+    }
+
+    @Test
+    void aRestore(@TempDir Path data, @TempDir Path files) throws IOException, SQLException {
+        try (LocalNode node = new LocalNode(data)) {
+            String owner = asOwner(node.url(SHOP));
+            plant(node.url("quorate"), owner);
+            String location = files.resolve("backups").toString();
+            String url = "--url=" + node.url("quorate");
+            run(0, "backup", location, url);
+            run(0, "restore", location, url, "--database=shop", "--as=copy");
+            run(0, "restore", location, url, "--database=shop", "--table=trap.logged", "--as=old");
+            assertThat(Traps.isSprung(owner)).isFalse();
+            assertThat(Traps.isSprung(asOwner(node.url("copy")))).isFalse();
+
+            assertSprings(node.url("copy"), "INSERT INTO trap.keyless VALUES (3)");
+        }
+    }
+
+    /// A comparison calls a cast that an owner creates after the command has read the catalog.
+    @Test
+    void aCastRunsAsItsOwner(@TempDir Path data) throws IOException, SQLException {
+        try (LocalNode node = new LocalNode(data)) {
+            String owner = asOwner(node.url(SHOP));
+            createShop(node.url("quorate"), owner);
+            Sql.execute(owner, Traps.TABLES);
+            String lookup = "SELECT 1 FROM trap.moody WHERE m::text = 'calm'";
+            try (SqlClient command = new Target(List.of(node.url("quorate")), SHOP).connect(SHOP)) {
+                assertThat(command.rows(lookup)).hasSize(1);
+            }
+            assertThat(Traps.isSprung(owner)).isFalse();
+
+            assertSprings(node.url(SHOP), lookup);
+        }
+    }
+
+    @Test
+    void checkNamesWhatAUserWithoutSuperuserLacks(@TempDir Path postgres, @TempDir Path data)
+            throws IOException, SQLException, GeneralSecurityException {
+        try (ManagedServer source = new ManagedServer(postgres);
+                LocalNode node = new LocalNode(data)) {
+            Sql.execute(source.url("postgres"), "CREATE DATABASE shop");
+            Sql.execute(
+                    source.url(SHOP),
+                    """
+                    GRANT CREATE ON SCHEMA public TO app; CREATE TABLE t (id int PRIMARY KEY);
+                    ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY, OWNER TO app
+                    """);
+            sides = new ArrayList<>(source.options(SHOP));
+            sides.add("--url=" + node.url("quorate"));
+            String obstacle = "cannot create the event trigger";
+            assertThat(move(1, "migrate", "check", "--reverse")).doesNotContain(obstacle);
+            sides.remove("--accept-wider-access");
+            Sql.execute(source.url(SHOP), "REVOKE TEMPORARY ON DATABASE shop FROM PUBLIC");
+            assertThat(move(1, "migrate", "check", "--reverse"))
+                    .contains(obstacle, "app needs TEMPORARY");
         }
     }
 
