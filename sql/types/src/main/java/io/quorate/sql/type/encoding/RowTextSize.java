@@ -61,11 +61,11 @@ public final class RowTextSize {
     }
 
     /// As [#expect], for a string or `bytea` of this length.
-    public void expectPlain(int bytes) {
-        if (bytes >= MEASURED_BYTES_MIN) {
-            beside(MARGIN_BYTES, () -> countPlain(bytes));
+    public void expectPlain(int length) {
+        if (length >= MEASURED_BYTES_MIN) {
+            beside(MARGIN_BYTES, () -> countPlain(length));
         }
-        heldBytes += 2L * bytes;
+        heldBytes += 2L * length;
     }
 
     private static void beside(long pinnedBytes, Runnable counting) {
@@ -78,9 +78,9 @@ public final class RowTextSize {
     }
 
     /// Counts the bytes that have arrived of the next value, a string or `bytea`.
-    void countPlain(long bytes) {
-        ValueSize.check(bytes);
-        countText(bytes, true);
+    void countPlain(long length) {
+        ValueSize.check(length);
+        countText(length, true);
     }
 
     /// Counts the bytes that have arrived of the next value's text.
