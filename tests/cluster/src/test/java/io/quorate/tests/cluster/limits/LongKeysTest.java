@@ -171,24 +171,31 @@ final class LongKeysTest {
         for (int id = 0; id < 100; id++) {
             insert(id, KEY_TEXT_MAX);
         }
+        String columns = String.join(", ", Collections.nCopies(30, "body"));
         for (String statement :
                 List.of(
                         "SELECT id FROM t WHERE body = big(1, 60000000)",
                         "SELECT id FROM t WHERE body > big(1, 30000000) FOR UPDATE",
-                        "SET enable_seqscan = off; SELECT id FROM t WHERE body > '' ORDER BY body",
                         "SELECT count(*) FROM t a JOIN t b USING (body)",
+                        "CREATE INDEX ON t (n) INCLUDE (%s)".formatted(columns))) {
+            assertThat(stateOf(statement)).as(statement).matches(DONE + "|5[34]...");
+        }
+        for (String key : List.of(columns, "repeat(id::text, 5000000)")) {
+            assertThat(stateOf("CREATE INDEX ON t (%s)".formatted(key)))
+                    .as(key)
+                    .isEqualTo(TOO_LARGE);
+        }
+        List<String> admitted =
+                List.of(
+                        "SET enable_seqscan = off; SELECT id FROM t WHERE body > '' ORDER BY body",
                         "SELECT count(*) FROM (SELECT DISTINCT body FROM t) d",
-                        "CREATE INDEX ON t (%s)"
-                                .formatted(String.join(", ", Collections.nCopies(30, "body"))),
-                        "CREATE INDEX ON t (n) INCLUDE (%s)"
-                                .formatted(String.join(", ", Collections.nCopies(30, "body"))),
-                        "CREATE INDEX ON t (repeat(id::text, 5000000))",
                         "REINDEX TABLE t",
                         "ADMIN CHECK TABLE t",
                         "ANALYZE t",
                         "UPDATE t SET body = 'x' || body",
-                        "DELETE FROM t")) {
-            assertThat(stateOf(statement)).as(statement).matches(DONE + "|5[34]...");
+                        "DELETE FROM t");
+        for (String statement : admitted) {
+            assertThat(stateOf(statement)).as(statement).isEqualTo(DONE);
         }
     }
 
