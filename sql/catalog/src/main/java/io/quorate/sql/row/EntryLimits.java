@@ -11,6 +11,14 @@ import io.quorate.sql.row.TableRows.IndexEntry;
 public final class EntryLimits {
     private EntryLimits() {}
 
+    /// The stored entries of a table that is being rewritten. Their copies may exceed the limits.
+    public interface Originals {
+        Originals NONE = (_, _) -> false;
+
+        /// Whether the index has the entry's key already, with a value that is no shorter.
+        boolean has(IndexDescriptor index, IndexEntry entry);
+    }
+
     /// Whether an error says that a row is beyond a limit of this index.
     public static boolean isExceeded(QuorateException error, IndexDescriptor index) {
         return error.code() == ErrorCode.PROGRAM_LIMIT_EXCEEDED
@@ -20,10 +28,17 @@ public final class EntryLimits {
     /// Throws 54000 unless an entry is small enough to be written.
     ///
     /// @param referenceBytes the length of the row's key, which ends a key that is not unique
-    static void checkNew(IndexDescriptor index, IndexEntry entry, int referenceBytes) {
-        checkNewKey(index, entry.key().length() - (entry.mustBeUnique() ? 0 : referenceBytes));
+    static void checkNew(
+            IndexDescriptor index, IndexEntry entry, int referenceBytes, Originals originals) {
+        // The key of a record is that of its row, which is checked with the row.
+        int keyBytes =
+                IndexRecords.areRecords(index)
+                        ? 0
+                        : entry.key().length() - (entry.mustBeUnique() ? 0 : referenceBytes);
         long bytes = (long) entry.key().length() + entry.value().length();
-        if (bytes > SizeLimits.ROW_BYTES_MAX) {
+        if ((keyBytes > SizeLimits.KEY_BYTES_MAX || bytes > SizeLimits.ROW_BYTES_MAX)
+                && !originals.has(index, entry)) {
+            checkNewKey(index, keyBytes);
             throw tooLarge(index, "row", bytes, SizeLimits.ROW_BYTES_MAX);
         }
     }

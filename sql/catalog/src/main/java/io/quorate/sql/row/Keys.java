@@ -95,6 +95,13 @@ public final class Keys {
         return KeyRange.prefix(indexPrefix(table, index).toSlice());
     }
 
+    /// Returns a key of any index with the prefix of this index instead.
+    public static ByteSlice movedTo(TableDescriptor table, IndexDescriptor index, ByteSlice key) {
+        ByteWriter out = indexPrefix(table, index);
+        out.putRaw(withoutPrefix(key));
+        return out.toSlice();
+    }
+
     /// A writer that holds the prefix of an index, ready for columns.
     static ByteWriter indexPrefix(TableDescriptor table, IndexDescriptor index) {
         ByteWriter out = storagePrefix(storageOf(table, index));

@@ -409,9 +409,19 @@ public final class TableRows {
     /// 54000 for an entry beyond [EntryLimits], or a value beyond the limits of [IndexTerms].
     public List<IndexEntry> entries(
             IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
+        return entries(index, row, rowKey, EntryLimits.Originals.NONE);
+    }
+
+    /// As [#entries], for a row that a rewrite copies.
+    public List<IndexEntry> entries(
+            IndexDescriptor index,
+            @Nullable Object[] row,
+            ByteSlice rowKey,
+            EntryLimits.Originals originals) {
         List<IndexEntry> entries = storedEntries(index, row, rowKey);
         for (int i = 0; i < entries.size(); i++) {
-            EntryLimits.checkNew(index, entries.get(i), rowKey.length() - keyColumnsOffset);
+            EntryLimits.checkNew(
+                    index, entries.get(i), rowKey.length() - keyColumnsOffset, originals);
         }
         return entries;
     }

@@ -196,7 +196,7 @@ final class Build {
             rows.read(
                     Math.min(rowsMax, before + REPORT_ROWS),
                     bytesMax,
-                    row -> mapping.addTo(load, row, longValues));
+                    row -> mapping.addTo(load, row, longValues, reader.statement()));
             if (owner instanceof BuildOwner.Concurrent concurrent) {
                 concurrent.scanned(rows.rows() - before);
             }

@@ -5,11 +5,15 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.load.TableLoad;
+import io.quorate.sql.row.EntryLimits.Originals;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.row.TableRows;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.BitSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -79,20 +83,45 @@ public record RowMapping(
         return target.table().hasHiddenRowId() && !source.table().hasHiddenRowId();
     }
 
-    /// Adds the keys for a stored row to a load.
-    void addTo(TableLoad load, KeyValue stored, LongValueReader reader) {
+    /// Adds the keys for a stored row to a load. A rewrite keeps the keys that the source has, even
+    /// if they are too long for new ones.
+    ///
+    /// @param statement has read the row
+    void addTo(TableLoad load, KeyValue stored, LongValueReader reader, StatementAccess statement) {
         Cancellation.step();
         @Nullable Object[] row = rowOf(stored.key(), stored.value(), reader);
         if (isRewrite) {
-            boolean keepsKey = source.table().hasHiddenRowId() && target.table().hasHiddenRowId();
             load.add(
-                    keepsKey ? target.rowKeyOf(source.referenceOf(stored.key())) : load.newKey(row),
+                    keyOf(row, stored.key(), load),
                     row,
                     writer == SAME_WRITER ? RowVersions.writerOf(stored.value()) : writer,
-                    TableLoad.NO_LINE);
+                    TableLoad.NO_LINE,
+                    (index, entry) -> isStored(index, entry, statement));
         } else {
-            load.addEntries(stored.key(), row, TableLoad.NO_LINE);
+            load.addEntries(stored.key(), row, TableLoad.NO_LINE, Originals.NONE);
         }
         load.endRow();
+    }
+
+    private ByteSlice keyOf(@Nullable Object[] row, ByteSlice oldKey, TableLoad load) {
+        TableDescriptor table = target.table();
+        if (!table.hasHiddenRowId()) {
+            return target.newRowKey(row, Keys.movedTo(table, table.primary(), oldKey));
+        }
+        return source.table().hasHiddenRowId()
+                ? target.rowKeyOf(source.referenceOf(oldKey))
+                : load.newKey(row);
+    }
+
+    /// Implements [Originals#has] for an index of the target.
+    private boolean isStored(
+            IndexDescriptor index, TableRows.IndexEntry entry, StatementAccess statement) {
+        TableDescriptor table = source.table();
+        IndexDescriptor old = table.index(index.oid());
+        if (old != null && IndexRecords.areRecords(index)) {
+            old = IndexRecords.of(table, old);
+        }
+        ByteSlice value = old == null ? null : statement.get(Keys.movedTo(table, old, entry.key()));
+        return value != null && value.length() >= entry.value().length();
     }
 }

@@ -142,7 +142,10 @@ record ScanTask(
                             () -> rowIds,
                             Objects.requireNonNullElse(longValueBytesMin, LongValueWriter.NEVER));
             LongValueReader longValues = LongValueReader.of(reader.statement());
-            rows.read(Long.MAX_VALUE, bytesMax, row -> mapping.addTo(load, row, longValues));
+            rows.read(
+                    Long.MAX_VALUE,
+                    bytesMax,
+                    row -> mapping.addTo(load, row, longValues, reader.statement()));
             load.finish();
             node.env().metrics().counter("quorate_sql_build_scanned_rows_total").add(rows.rows());
             Long freeBytes =

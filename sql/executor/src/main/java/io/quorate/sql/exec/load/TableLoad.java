@@ -9,6 +9,7 @@ import io.quorate.region.internal.SizeLimits;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.row.EntryLimits.Originals;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.LongReference;
 import io.quorate.sql.row.LongValueWriter;
@@ -90,6 +91,12 @@ public final class TableLoad {
     /// @param writer its `xmin`
     /// @param line where it came from, for errors
     public void add(ByteSlice key, @Nullable Object[] row, long writer, long line) {
+        add(key, row, writer, line, Originals.NONE);
+    }
+
+    /// As [#add], for a row that a rewrite copies.
+    public void add(
+            ByteSlice key, @Nullable Object[] row, long writer, long line, Originals originals) {
         ByteSlice value = rows.rowValue(row, writer, longValues, valueBuffer, columnBuffer);
         SizeLimits.checkRow((long) key.length() + value.length());
         rowBytes += key.length() + LongReference.wholeBytes(value);
@@ -109,7 +116,7 @@ public final class TableLoad {
             longValues.writePieces(
                     key, List.of(), (pieceKey, piece) -> addPiece(pieceKey, piece, line));
         }
-        addEntries(key, row, line);
+        addEntries(key, row, line, originals);
     }
 
     private void addPiece(ByteSlice key, ByteSlice piece, long line) {
@@ -133,9 +140,11 @@ public final class TableLoad {
     }
 
     /// As [#add], for a row that is stored already.
-    public void addEntries(ByteSlice rowKey, @Nullable Object[] row, long line) {
+    public void addEntries(
+            ByteSlice rowKey, @Nullable Object[] row, long line, Originals originals) {
         for (Index index : secondary) {
-            for (TableRows.IndexEntry entry : rows.entries(index.descriptor, row, rowKey)) {
+            for (TableRows.IndexEntry entry :
+                    rows.entries(index.descriptor, row, rowKey, originals)) {
                 index.add(entry, row, line);
             }
         }

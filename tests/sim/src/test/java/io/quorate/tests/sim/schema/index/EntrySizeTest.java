@@ -21,6 +21,7 @@ import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,48 @@ final class EntrySizeTest {
         assertThat(client.query("SELECT max(length(body)) FROM t")).isEqualTo("6");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rewritesKeepALargerEntryOfAnEarlierRelease(boolean isDistributed) {
+        if (isDistributed) {
+            cluster.world.decline(Shortcut.LOCAL_BUILD);
+        }
+        storeUnchecked(KEY_BYTES_MAX);
+        assertKeptByRewrites("t", "body");
+    }
+
+    @Test
+    void rewritesKeepALongerPrimaryKeyOfAnEarlierRelease() {
+        client.run(
+                "CREATE TABLE k (id text PRIMARY KEY, n int); INSERT INTO k VALUES ('marker', 0)");
+        ByteSlice key = cluster.keyContaining("marker");
+        ByteSlice longer =
+                key.slice(0, Keys.INDEX_PREFIX_BYTES)
+                        .concat(
+                                KeyParts.of(
+                                        SqlType.TEXT,
+                                        ColumnOrder.ASCENDING,
+                                        "x".repeat(KEY_BYTES_MAX)));
+        commit(raw -> {
+            raw.put(longer, Objects.requireNonNull(raw.get(key)));
+            return true;
+        });
+        client.run("CREATE INDEX ON k (abs(n)); UPDATE k SET n = 1");
+        assertKeptByRewrites("k", "id");
+    }
+
+    private void assertKeptByRewrites(String table, String column) {
+        client.run("TRUNCATE " + table);
+        client.run("FLASHBACK TABLE %s TO BEFORE TRUNCATE".formatted(table));
+        client.run("ALTER TABLE %s ALTER n TYPE numeric".formatted(table));
+        client.run("ADMIN CHECK TABLE " + table);
+        assertThat(client.query("SELECT max(length(%s)) FROM %s".formatted(column, table)))
+                .isEqualTo(String.valueOf(KEY_BYTES_MAX));
+        String lengthen = "ALTER TABLE %s ALTER %s TYPE text USING %s || 'x'";
+        assertThat(client.query(lengthen.formatted(table, column, column)))
+                .isEqualTo("ERROR 54000");
+    }
+
     /// Gives row 1 a text of this length with its entry, as a build without the size check did. The
     /// row is hidden while the index is built.
     private void storeUnchecked(int length) {
@@ -149,6 +192,9 @@ final class EntrySizeTest {
                 .map(region -> region.range().start().length())
                 .contains(BOUNDARY_BYTES_MAX)
                 .allMatch(length -> length <= BOUNDARY_BYTES_MAX);
+        client.run("SHOW REGIONS FROM TABLE t");
+        // All entries of this index have one boundary.
+        client.run("CREATE INDEX ON t ((repeat('x', 5000) || body))");
         client.run("ADMIN CHECK TABLE t");
     }
 }
