@@ -129,6 +129,42 @@ class SubscriptionRulesTest {
         });
     }
 
+    @Test
+    void aKeptLongValueReachesTheSubscribersTriggersAndExpressions() {
+        run(() -> {
+            FeedWorkload.script(
+                    source,
+                    "CREATE TABLE doc (k int PRIMARY KEY, n int, v text); ALTER PUBLICATION p SET TABLE doc");
+            FeedWorkload.script(
+                    target,
+                    """
+                    CREATE TABLE doc (k int PRIMARY KEY, n int, v text CHECK (v <> ''), seen text, \
+                    total int GENERATED ALWAYS AS (n + length(v)) STORED); \
+                    CREATE INDEX ON doc ((md5(v) || n::text))\
+                    """);
+            target.execute(
+                    "CREATE FUNCTION see() RETURNS trigger LANGUAGE plpgsql AS"
+                            + " $$BEGIN NEW.seen := md5(NEW.v || NEW.n); RETURN NEW; END$$");
+            FeedWorkload.script(
+                    target,
+                    "CREATE TRIGGER see BEFORE UPDATE ON doc FOR EACH ROW WHEN (NEW.k = 1) EXECUTE FUNCTION see()"
+                            + "; ALTER TABLE doc ENABLE ALWAYS TRIGGER see");
+            target.execute(SUBSCRIBE);
+            awaitApplied(source, target);
+            source.execute(
+                    "INSERT INTO doc SELECT k, 0, repeat(md5(k::text), 600) FROM generate_series(1, 2) k");
+            String rows = "SELECT string_agg((k, n, md5(v), %s, %s)::text, '' ORDER BY k) FROM doc";
+            String expected = rows.formatted("CASE k WHEN 1 THEN md5(v || n) END", "n + length(v)");
+            for (int update = 0; update < 2; update++) {
+                source.execute("UPDATE doc SET n = n + 1");
+                awaitApplied(source, target);
+                assertThat(text(target, rows.formatted("seen", "total")))
+                        .isEqualTo(text(source, expected));
+            }
+            target.execute("ADMIN CHECK TABLE doc");
+        });
+    }
+
     /// Returns the changes of rows since the last call, without the texts of long values.
     private List<String> sentChanges() {
         PgOutputReader reader = new PgOutputReader();
