@@ -54,6 +54,11 @@ record ColumnSelectivity(ColumnStatistics known, SqlType type, Supplier<@Nullabl
         return family(type) == family(other) || ValueLine.haveBoth(type, other);
     }
 
+    /// Whether the statistics have only counts, as those of a table that is confined to some zones.
+    boolean lacksValues() {
+        return known.distinct() >= 2 && known.common().isEmpty() && known.bounds().isEmpty();
+    }
+
     private int compare(Object own, Expr.Constant constant) {
         Object value = valueOf(constant);
         return family(type) == family(constant.type())

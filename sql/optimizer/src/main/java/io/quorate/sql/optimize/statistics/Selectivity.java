@@ -165,10 +165,14 @@ public final class Selectivity {
                 : expr;
     }
 
-    /// A bound of a column; null if it is none.
+    /// A bound of a column whose values are known; null if it is none.
     private @Nullable Comparison rangeOf(Expr conjunct) {
         Comparison comparison = comparisonOf(conjunct);
-        return comparison == null || comparison.operator().equals("=") ? null : comparison;
+        return comparison == null
+                        || comparison.operator().equals("=")
+                        || comparison.shares().lacksValues()
+                ? null
+                : comparison;
     }
 
     private double ofOne(Expr conjunct) {
