@@ -2,11 +2,14 @@ package io.quorate.tests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.cli.QuorateCommand;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.testing.LongTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -315,17 +318,32 @@ class DumpTest {
     /// The table that joins by its label comes first in the dump, and gets its primary key last.
     @Test
     void groupsAndZonesAreRestored(@TempDir Path folder) throws IOException, InterruptedException {
-        quorate.run("createdb", "dump_placed");
-        quorate.psql(
+        try (NodeProcesses nodes =
+                new NodeProcesses(DumpTest::inZone, 3, folder.resolve("nodes"), null, false)) {
+            int port = URI.create(nodes.urls().getFirst().substring("jdbc:".length())).getPort();
+            restoreGroupsAndZones(new Server("zoned", "127.0.0.1", port), folder);
+        }
+    }
+
+    private static List<String> inZone(List<String> arguments) {
+        return NodeProcesses.commandLine(
+                QuorateCommand.class.getName(),
+                Stream.concat(arguments.stream(), Stream.of("--zone=eu-1/a")).toList());
+    }
+
+    private static void restoreGroupsAndZones(Server zoned, Path folder)
+            throws IOException, InterruptedException {
+        zoned.run("createdb", "dump_placed");
+        zoned.psql(
                 "dump_placed",
                 "-c",
                 """
                 ALTER DATABASE dump_placed SET leader_zone = 'eu-1';
                 ALTER DATABASE dump_placed SET replicas = 3;
-                ALTER DATABASE dump_placed SET replica_zones = '*';
+                ALTER DATABASE dump_placed SET replica_zones = 'eu-1, US 1';
                 CREATE TABLE tenant (id int PRIMARY KEY) WITH (colocation_group = 'it''s, a=b');
                 CREATE TABLE audit (tenant int PRIMARY KEY) WITH (colocation_group = 'it''s, a=b');
-                CREATE TABLE apart (tenant int PRIMARY KEY REFERENCES tenant) WITH (colocate = off, replica_zones = '*');
+                CREATE TABLE apart (tenant int PRIMARY KEY REFERENCES tenant) WITH (colocate = off, replica_zones = 'eu-1/a, eu-1/b');
                 CREATE TABLE event (tenant int PRIMARY KEY REFERENCES tenant) PARTITION BY HASH (tenant) WITH (leader_zone = 'US 1');
                 CREATE TABLE event0 PARTITION OF event FOR VALUES WITH (MODULUS 1, REMAINDER 0);
                 CREATE MATERIALIZED VIEW total WITH (leader_zone = 'asia', reference) AS SELECT 1
@@ -340,21 +358,20 @@ class DumpTest {
             "-c",
             "SHOW replica_zones"
         };
-        String before = quorate.psql("dump_placed", describe);
+        String before = zoned.psql("dump_placed", describe);
         assertThat(before)
                 .contains(
                         "it's, a=b|audit|US 1",
                         "|event0|US 1",
                         "total|{leader_zone=asia,reference=true}",
-                        "replica_zones=*",
-                        "\n*\n")
+                        "replica_zones=eu-1/a,eu-1/b",
+                        "eu-1,US 1")
                 .doesNotContain("|apart|");
 
         String dump = folder.resolve("dump.sql").toString();
-        quorate.run("pg_dump", "--create", "--clean", "--file=" + dump, "dump_placed");
-        quorate.psql("postgres", "-f", dump);
-        assertThat(quorate.psql("dump_placed", describe)).isEqualTo(before);
-        quorate.run("dropdb", "dump_placed");
+        zoned.run("pg_dump", "--create", "--clean", "--file=" + dump, "dump_placed");
+        zoned.psql("postgres", "-f", dump);
+        assertThat(zoned.psql("dump_placed", describe)).isEqualTo(before);
     }
 
     @TestFactory
