@@ -20,6 +20,9 @@ record ReverseStream(Move move) {
     /// The SQLSTATE by which PostgreSQL refuses a connection that has used no password.
     private static final String NO_PASSWORD = "2F003";
 
+    /// The SQLSTATE by which the target refuses to publish a table that is confined to some zones.
+    private static final String NOT_IN_STATE = "55000";
+
     private static final Pattern NEEDS_WRITES =
             Pattern.compile("target_session_attrs\\s*=\\s*'?(?:read-write|primary)");
 
@@ -203,7 +206,11 @@ record ReverseStream(Move move) {
             // A wrong address looks like an outage, and repeating the step would only lengthen the
             // stop.
             drop();
-            throw new IllegalStateException(cannotSubscribe(failure), failure);
+            throw new IllegalStateException(
+                    NOT_IN_STATE.equals(failure.getSQLState())
+                            ? "--reverse would fail: " + SqlClient.messageOf(failure)
+                            : cannotSubscribe(failure),
+                    failure);
         }
     }
 

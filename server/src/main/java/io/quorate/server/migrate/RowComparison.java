@@ -71,6 +71,7 @@ final class RowComparison {
         long start = tracker.position();
         ChangedKeys inFlight = new ChangedKeys(tables, start);
         List<String> equal = new ArrayList<>();
+        Set<String> confined = tracker.confinedTables();
         try (SqlClient from = move.source().connect();
                 SqlClient to = move.target().connect(move.target().database())) {
             from.beginSnapshot();
@@ -80,7 +81,9 @@ final class RowComparison {
             for (SourceTable table : tables) {
                 String signature = signatures.get(table.sqlName());
                 Set<RowKey> excluded = inFlight.of(table);
-                if (signature == null) {
+                if (confined.contains(table.name())) {
+                    report(table, "has replica_zones of its own; the last step reads all its rows");
+                } else if (signature == null) {
                     report(table, "is not streamed completely; the last step reads all its rows");
                 } else if (sides.consent().acceptsRowsOf(table)) {
                     report(table, "is accepted, and NOT compared");

@@ -55,6 +55,14 @@ public final class ChangeTracker {
             SELECT concat_ws(' ', attrelid, attnum) FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE relkind = 'c' AND NOT attisdropped
             """;
 
+    /// The tables that are confined to other zones than the change log, which has the catalog's rule.
+    private static final String CONFINED =
+            """
+            WITH placed AS MATERIALIZED (SELECT * FROM quorate_internal.placement)
+            SELECT format('%I.%I', schema_name, table_name) FROM placed
+            WHERE database = current_database() AND replica_zones <> (SELECT coalesce(replica_zones, '') FROM placed WHERE table_name IS NULL)
+            """;
+
     private final Tasks tasks;
     private final Target cluster;
     private final SqlClient target;
@@ -76,7 +84,8 @@ public final class ChangeTracker {
                 name);
     }
 
-    /// From now on, logs the changes of exactly those tables that have a replica identity.
+    /// From now on, logs the changes of exactly those tables that have a replica identity, and no
+    /// zones of their own. The last step compares the others in full.
     public void start(SqlClient source, List<SourceTable> tables) throws SQLException {
         boolean isNew = !isActive();
         if (isNew) {
@@ -84,9 +93,12 @@ public final class ChangeTracker {
             target.execute("CREATE PUBLICATION " + name);
         }
         Set<String> members = target.pairs(MEMBERS, name).keySet();
+        Set<String> confined = confinedTables();
         StringJoiner changes = new StringJoiner("; ");
         for (SourceTable table : SourceTable.all(target)) {
-            boolean isWanted = table.streaming() == SourceTable.Streaming.ALL;
+            boolean isWanted =
+                    table.streaming() == SourceTable.Streaming.ALL
+                            && !confined.contains(table.name());
             if (isWanted != members.contains(table.oid())) {
                 changes.add(
                         "ALTER PUBLICATION %s %s TABLE ONLY %s"
@@ -104,6 +116,11 @@ public final class ChangeTracker {
         if (isNew) {
             target.rows("SELECT pg_create_logical_replication_slot(?, 'pgoutput')", name);
         }
+    }
+
+    /// Returns the [names][SourceTable#name] of the tables whose rows the change log must not hold.
+    public Set<String> confinedTables() throws SQLException {
+        return Set.copyOf(target.column(CONFINED));
     }
 
     /// By [SourceTable#sqlName]. A table has none unless all its changes are streamed and tracked.

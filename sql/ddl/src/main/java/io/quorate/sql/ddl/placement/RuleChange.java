@@ -122,7 +122,7 @@ public record RuleChange(
 
     /// A partition that an upgrade moves out of its table's storage is not new: its rows had the
     /// rule of that table.
-    private static RuleChange ofTable(Catalog before, TableDescriptor table, Schema schema) {
+    static RuleChange ofTable(Catalog before, TableDescriptor table, Schema schema) {
         TableDescriptor old = before.table(table.oid());
         if (old == null) {
             TableDescriptor root = before.table(Hierarchy.lineage(table, schema).getLast().oid());
@@ -132,7 +132,7 @@ public record RuleChange(
         return old == null ? change : change.from(ofNew(old, schemaOf(old, before)).after());
     }
 
-    private static Schema schemaOf(TableDescriptor table, Catalog catalog) {
+    static Schema schemaOf(TableDescriptor table, Catalog catalog) {
         return catalog.schema(catalog.databaseOfTable(table.oid(), Catalog.SHARED));
     }
 
@@ -152,12 +152,13 @@ public record RuleChange(
         return before != null && !after.includes(before);
     }
 
-    /// Returns the numbers of the owner's own storages.
+    /// Returns the numbers of the owner's own storages. That of the cluster has the catalog and the
+    /// change log.
     public Set<Long> storages() {
         if (owner instanceof TableDescriptor table) {
             return table.isPartitioned() ? Set.of() : Keys.storagesOf(table);
         }
-        return owner == null ? Set.of() : Set.of(owner.oid());
+        return Set.of(owner == null ? Catalog.SHARED : owner.oid());
     }
 
     /// Names the owner in a message.

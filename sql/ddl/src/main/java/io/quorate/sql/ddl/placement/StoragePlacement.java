@@ -148,11 +148,7 @@ public record StoragePlacement(
         long total = 0;
         List<RegionLocation> found = List.of();
         for (Map.Entry<Long, PlacementRule> storage : new TreeMap<>(pending).entrySet()) {
-            long number = storage.getKey();
-            KeyRange keys =
-                    catalog.database(number) == null
-                            ? Keys.ofStorage(number)
-                            : KeyRange.prefix(Keys.ofLargeObjects(number));
+            KeyRange keys = keysOf(storage.getKey(), catalog);
             if (found.size() != 1
                     || !found.getFirst().region().range().intersect(keys).equals(keys)) {
                 found = regions.askLeadersOf(keys);
@@ -167,6 +163,15 @@ public record StoragePlacement(
             total += steps;
         }
         return total;
+    }
+
+    private static KeyRange keysOf(long storage, Catalog catalog) {
+        if (storage == Catalog.SHARED) {
+            return new KeyRange(ByteSlice.EMPTY, Keys.ROWS);
+        }
+        return catalog.database(storage) == null
+                ? Keys.ofStorage(storage)
+                : KeyRange.prefix(Keys.ofLargeObjects(storage));
     }
 
     /// Counts the replicas that a region has yet to move into the zones of a rule, and its split.

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.placement.ChangeLogZones;
 import io.quorate.sql.ddl.placement.NewStorage;
 import io.quorate.sql.ddl.placement.RuleChange;
 import io.quorate.sql.ddl.placement.RuleCheck;
@@ -133,8 +134,16 @@ public final class SchemaLoads {
     /// that it has put into the catalog. Each DDL statement ends with this, so only one that goes on
     /// to write there has to call it.
     public void placeChanges() {
-        manager.placement().check().require(RuleChange.between(beforeStatement, overlay.working()));
+        checkRulesSince(beforeStatement);
         place(new NewStorage(overlay.base()).addChanges(beforeStatement, overlay.working()));
+    }
+
+    /// Returns the rules that have changed since an earlier catalog. Throws 55000 if one is not kept.
+    private List<RuleChange> checkRulesSince(Catalog earlier) {
+        List<RuleChange> rules = RuleChange.between(earlier, overlay.working());
+        manager.placement().check().require(rules);
+        ChangeLogZones.require(earlier, overlay.working(), rules);
+        return rules;
     }
 
     void noteUndoneChanges() {
@@ -171,9 +180,7 @@ public final class SchemaLoads {
     /// Checks the transaction's rules again on the newest catalog, and settles the claims: storage
     /// that gets a table loses its claim, and storage that loses its table gets one.
     void beforeCommit() {
-        List<RuleChange> rules = RuleChange.between(overlay.base(), overlay.working());
-        manager.placement().check().require(rules);
-        for (RuleChange change : rules) {
+        for (RuleChange change : checkRulesSince(overlay.base())) {
             if (change.evictsReplicas()) {
                 change.storages().forEach(storage -> evicted.put(storage, change.after()));
             }

@@ -6,6 +6,7 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
+import io.quorate.sql.ddl.placement.ChangeLogZones;
 import io.quorate.sql.ddl.schema.CaptureSwitch;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
@@ -110,6 +111,8 @@ public final class SessionSlots implements AutoCloseable {
                 }
                 return own;
             }
+            ChangeLogZones.requireBeforeCapture(
+                    session.transactions().visibleSchema().newestSchema());
             Slot slot =
                     establish(
                             store.create(

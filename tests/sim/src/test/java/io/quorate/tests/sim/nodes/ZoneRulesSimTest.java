@@ -24,6 +24,9 @@ final class ZoneRulesSimTest extends SqlOnNodes {
     private static final String HOLDERS =
             "SELECT DISTINCT unnest(replicas) FROM quorate_internal.table_regions WHERE table_name = '%s' ORDER BY 1";
 
+    private static final String CREATE_SLOT =
+            "SELECT count(*) FROM pg_create_logical_replication_slot('reader', 'pgoutput')";
+
     ZoneRulesSimTest() {
         super(
                 new Cluster.Layout(
@@ -180,6 +183,96 @@ final class ZoneRulesSimTest extends SqlOnNodes {
         sql(4, "FLASHBACK TABLE t TO BEFORE DROP");
         assertThat(sql(4, "SELECT count(*) FROM t")).isEqualTo("101");
         await("the cluster is healthy", () -> health().contains("health null healthy"));
+    }
+
+    @Test
+    void noStatementPublishesRowsThatTheChangeLogWouldTakeOutOfTheirZones() {
+        run(
+                4,
+                "CREATE SCHEMA listed",
+                "CREATE TABLE p (id int) PARTITION BY LIST (id)",
+                "CREATE TABLE q (id int) PARTITION BY LIST (id)",
+                "CREATE TABLE q1 PARTITION OF q DEFAULT WITH (replica_zones = eu)",
+                "CREATE TABLE a (id int) WITH (replica_zones = eu)",
+                "CREATE PUBLICATION feed FOR TABLE t, p, TABLES IN SCHEMA listed");
+
+        assertThat(sql(4, "CREATE PUBLICATION other FOR TABLE a"))
+                .isEqualTo(
+                        "55000 publication \"other\" would store rows of table \"a\" outside its replica_zones \"eu\"");
+        for (String statement :
+                List.of(
+                        "CREATE PUBLICATION other FOR ALL TABLES",
+                        "CREATE PUBLICATION other FOR TABLES IN SCHEMA public",
+                        "CREATE PUBLICATION other FOR TABLE q WITH (publish_via_partition_root)",
+                        "ALTER PUBLICATION feed ADD TABLE q",
+                        "ALTER PUBLICATION feed SET TABLE a",
+                        "ALTER TABLE t SET (replica_zones = eu)",
+                        "ALTER TABLE a SET SCHEMA listed",
+                        "ALTER TABLE q SET SCHEMA listed",
+                        "ALTER TABLE p ATTACH PARTITION a DEFAULT",
+                        "ALTER TABLE p ATTACH PARTITION q DEFAULT",
+                        "CREATE TABLE p1 PARTITION OF p DEFAULT WITH (replica_zones = eu)",
+                        "CREATE TABLE listed.b WITH (replica_zones = eu) AS SELECT 1",
+                        "ALTER DATABASE quorate SET replica_zones = 'eu, us'")) {
+            assertThat(sql(4, statement)).as(statement).startsWith("55000 publication");
+        }
+    }
+
+    @Test
+    void theCommitRefusesAPublicationOfATableThatWasConfinedMeanwhile() {
+        Cluster.Node node = cluster.node(new NodeId(4));
+        SqlConversation session = world.call(node.env(), () -> engines.converse(node));
+        run(5, "ALTER SYSTEM SET replica_zones = eu", "ALTER TABLE t SET (replica_zones = eu)");
+        assertThat(execute(node, session, "BEGIN", "CREATE PUBLICATION feed FOR TABLE t"))
+                .isEmpty();
+
+        run(5, "ALTER SYSTEM RESET replica_zones");
+
+        assertThat(execute(node, session, "COMMIT")).startsWith("55000 publication");
+    }
+
+    @Test
+    void aConfinedTableIsPublishedOnceTheChangeLogIsInItsZones() {
+        run(4, "ALTER TABLE t SET (replica_zones = eu)", "ALTER SYSTEM SET replica_zones = eu");
+
+        assertThat(sql(4, "SELECT sum(misplaced) FROM quorate_internal.placement")).isEqualTo("0");
+        run(4, "CREATE PUBLICATION feed FOR ALL TABLES");
+        assertThat(sql(4, CREATE_SLOT)).isEqualTo("1");
+        assertThat(sql(4, "ALTER SYSTEM RESET replica_zones")).startsWith("55000 publication");
+        assertThat(sql(4, "ALTER SYSTEM SET replica_zones = 'eu, us'"))
+                .startsWith("55000 publication");
+    }
+
+    @Test
+    void aStoredPublicationOfAConfinedTableKeepsTheTableUsableAndGetsNoSlot() {
+        run(
+                4,
+                "ALTER SYSTEM SET replica_zones = eu",
+                "ALTER TABLE t SET (replica_zones = eu)",
+                "CREATE PUBLICATION feed FOR TABLE t");
+        store("replica_zones", "*");
+
+        run(
+                4,
+                "ALTER TABLE t ALTER id TYPE bigint",
+                "INSERT INTO t VALUES (0)",
+                "CREATE TABLE a (id int)",
+                "ALTER PUBLICATION feed ADD TABLE a",
+                "ALTER SYSTEM SET replica_zones = 'eu, us'");
+        assertThat(sql(4, CREATE_SLOT)).startsWith("55000 publication");
+        assertThat(sql(4, "SELECT count(*) FROM pg_replication_slots")).isEqualTo("0");
+        assertThat(sql(4, "CREATE PUBLICATION other FOR TABLE t")).startsWith("55000 publication");
+
+        run(4, "ALTER PUBLICATION feed DROP TABLE t");
+        assertThat(sql(4, CREATE_SLOT)).isEqualTo("1");
+    }
+
+    @Test
+    void aRangeOfAConfinedTableIsNotEstimatedAsEmpty() {
+        run(4, "ALTER TABLE t SET (replica_zones = eu)", "ANALYZE t");
+
+        assertThat(sql(4, "EXPLAIN SELECT * FROM t WHERE id BETWEEN 1 AND 100"))
+                .contains("rows=11 ");
     }
 
     /// Stores a setting of the cluster unchecked, as an earlier release did.
