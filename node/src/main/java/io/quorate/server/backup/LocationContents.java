@@ -167,7 +167,7 @@ record LocationContents(BackupLocation location, List<Entry> entries) {
         }
     }
 
-    /// Whether the newest backup and an earlier chain both lack the name of their cluster.
+    /// Whether the newest backup lacks the name of its cluster, and another chain precedes its own.
     boolean mayBeMixed() {
         List<Manifest> manifests = manifests();
         return manifests.stream().filter(Manifest::isFull).count() > 1

@@ -1,6 +1,7 @@
 package io.quorate.server.backup;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.VersionPage;
 import io.quorate.server.backup.format.MergedRows;
@@ -58,7 +59,7 @@ public final class RestoreJob {
     /// @param at an even timestamp; null for that of the newest backup
     public void check(@Nullable Timestamp at) throws IOException {
         try (TaskRunner runner = new TaskRunner(context, location)) {
-            verify(chainAt(at), runner);
+            verify(chainAt(at, true), runner);
         }
         context.output().accept(directory.coverage());
     }
@@ -66,7 +67,7 @@ public final class RestoreJob {
     /// @param at as for [#check]
     public void run(@Nullable Timestamp at) throws IOException {
         long began = context.clock().nanos();
-        BackupDirectory.Chain chain = chainAt(at);
+        BackupDirectory.Chain chain = chainAt(at, false);
         try (TaskRunner runner = new TaskRunner(context, location)) {
             // The nodes can help only with a remote storage.
             boolean isRemote = location.storage().isRemote();
@@ -150,7 +151,7 @@ public final class RestoreJob {
             long id)
             throws IOException {
         long began = context.clock().nanos();
-        BackupDirectory.Chain chain = chainAt(at);
+        BackupDirectory.Chain chain = chainAt(at, false);
         PartialRestore.Request request =
                 new PartialRestore.Request(id, chain.at(), selection, catalog(chain), parts);
         StringJoiner part =
@@ -244,8 +245,9 @@ public final class RestoreJob {
                                 Progress.seconds(context.clock().nanos() - beganNanos)));
     }
 
-    private BackupDirectory.Chain chainAt(@Nullable Timestamp at) throws IOException {
-        BackupDirectory.Chain chain = at == null ? latest() : directory.covering(at);
+    private BackupDirectory.Chain chainAt(@Nullable Timestamp at, boolean isCheck)
+            throws IOException {
+        BackupDirectory.Chain chain = at == null ? latest(isCheck) : directory.covering(at);
         if (chain.at().millis() - context.clock().wallMillis()
                 > ClusterClock.Offsets.ORACLE_MILLIS_MAX) {
             context.output()
@@ -258,16 +260,22 @@ public final class RestoreJob {
         return chain;
     }
 
-    private BackupDirectory.Chain latest() throws IOException {
+    /// @param isCheck whether the chain is only verified, so that doubt about its cluster does no harm
+    private BackupDirectory.Chain latest(boolean isCheck) throws IOException {
         BackupDirectory.Chain chain = directory.latest();
         LocationContents contents = LocationContents.read(location);
         contents.requireOneCluster();
-        if (contents.mayBeMixed()) {
-            context.output()
-                    .accept(
-                            "warning: these backups do not name their cluster. The newest is "
-                                    + chain.backups().getLast().path()
-                                    + "; if another cluster has written it, choose an earlier one with --time");
+        if (!isCheck && contents.mayBeMixed()) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the backups in "
+                                    + location.storage()
+                                    + " do not name their cluster, and may come from more than one cluster")
+                    .withHint(
+                            directory.coverage()
+                                    + " If only one cluster has written there, restore the newest with --time "
+                                    + Progress.time(chain.at())
+                                    + ".");
         }
         return chain;
     }

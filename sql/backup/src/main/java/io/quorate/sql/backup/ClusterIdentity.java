@@ -5,12 +5,15 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.env.Env;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.StoredRecord;
 
 /// The random number by which backups name their cluster, stored under `bo`. No backup contains the
 /// row and a recovery deletes it, so a restored or recovered cluster has another one.
-record ClusterIdentity(@Fixed long id) {
+///
+/// @param since when it was drawn
+record ClusterIdentity(@Fixed long id, Timestamp since) {
     private static final StoredRecord<ClusterIdentity> ROW =
             new StoredRecord<>(ByteSlice.utf8("bo"), Codecs.versioned(1, ClusterIdentity.class));
 
@@ -18,9 +21,15 @@ record ClusterIdentity(@Fixed long id) {
     static long of(InternalTransaction transaction, Env env) {
         ClusterIdentity identity = ROW.read(transaction);
         if (identity == null && ClusterFeature.BACKUP_ORIGIN.isActive(env)) {
-            identity = new ClusterIdentity(env.random().nextLong() | 1);
+            identity = new ClusterIdentity(env.random().nextLong() | 1, transaction.start());
             ROW.write(transaction, identity);
         }
         return identity == null ? 0 : identity.id();
+    }
+
+    /// Returns the timestamp from which on backups name the cluster; the highest one if none does yet.
+    static Timestamp namedSince(InternalTransaction transaction) {
+        ClusterIdentity identity = ROW.read(transaction);
+        return identity == null ? Timestamp.MAX : identity.since();
     }
 }

@@ -9,7 +9,8 @@ import io.quorate.txn.internal.StoredRecord;
 import java.util.List;
 
 /// A backup's limit on garbage collection, stored under `bh` and the backup's id. The record outlives the limit by a
-/// week, as proof that the backup was taken from this cluster.
+/// week, as proof that the backup was taken from this cluster. It stays if it is older than the
+/// [ClusterIdentity], since retention has no other proof for such a backup.
 ///
 /// @param at the safe point stays at or below it
 /// @param untilMillis in the oracle's time
@@ -37,6 +38,9 @@ record Hold(Timestamp at, long untilMillis) {
 
     static void forgetOld(InternalTransaction transaction) {
         long oldestMillis = transaction.start().millis() - REMEMBERED_MILLIS;
-        TABLE.deleteIf(transaction, (_, hold) -> hold.untilMillis < oldestMillis);
+        Timestamp named = ClusterIdentity.namedSince(transaction);
+        TABLE.deleteIf(
+                transaction,
+                (_, hold) -> hold.untilMillis < oldestMillis && hold.at.isAfter(named));
     }
 }

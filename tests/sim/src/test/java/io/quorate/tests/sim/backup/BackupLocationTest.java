@@ -1,6 +1,7 @@
 package io.quorate.tests.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.codec.VersionRange;
@@ -8,6 +9,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.encryption.BackupKeys;
 import io.quorate.server.backup.storage.DirectoryStorage;
+import io.quorate.tests.sim.Cluster;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +22,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A location holds the backups of one cluster, under keys that its writer has.
 final class BackupLocationTest {
@@ -72,8 +76,10 @@ final class BackupLocationTest {
                 });
     }
 
-    @Test
-    void aRestoreDoesNotChooseBetweenClustersThatTheirBackupsDoNotName() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT 1", FILL + "; CREATE TABLE v (x serial PRIMARY KEY)"})
+    void aRestoreDoesNotChooseBetweenClustersThatTheirBackupsDoNotName(String otherScript)
+            throws IOException {
         List<Timestamp> times = new ArrayList<>();
         with(
                 new BackupCluster(1, 0, UNNAMED),
@@ -83,9 +89,10 @@ final class BackupLocationTest {
                 });
         with(
                 new BackupCluster(2, 1, UNNAMED),
-                empty -> {
-                    empty.backup(elsewhere, false, HOUR);
-                    assertRefused(empty, FOREIGN);
+                other -> {
+                    other.sql(otherScript);
+                    other.backup(elsewhere, false, HOUR);
+                    assertRefused(other, FOREIGN);
                 });
         Files.move(elsewhere.resolve("000001-full"), directory.resolve("000002-full"));
         with(
@@ -96,6 +103,34 @@ final class BackupLocationTest {
                     target.restore(directory, times.getFirst());
                     assertThat(target.sql("TABLE t")).containsExactly("1");
                 });
+    }
+
+    @Test
+    void backupsThatDoNotNameTheirClusterStillExpireAfterAWeek() {
+        try (BackupCluster cluster = new BackupCluster(1, 0, UNNAMED)) {
+            cluster.client(() -> cluster.backup(directory, false, Duration.ZERO));
+            cluster.client(() -> cluster.backup(directory, false, Duration.ZERO));
+            Cluster.NODES.forEach(node -> cluster.nodes().restartAs(node, VersionRange.SUPPORTED));
+            assertThat(cluster.world.runUntil(cluster.nodes()::isOpen, HOUR)).isTrue();
+            for (int week = 0; week < 2; week++) {
+                Cluster.NODES.forEach(node ->
+                        cluster.world
+                                .machine(node)
+                                .clock()
+                                .jumpMillis(Duration.ofDays(8).toMillis()));
+                cluster.client(() -> {
+                    cluster.sleep(Duration.ofSeconds(10));
+                    return cluster.backup(directory, false, Duration.ZERO);
+                });
+            }
+            cluster.client(() -> {
+                assertThatCode(() -> cluster.retain(directory, Duration.ofMillis(1)))
+                        .doesNotThrowAnyException();
+                return true;
+            });
+            assertThat(directory.resolve("000001-full")).doesNotExist();
+            assertThat(directory.resolve("000002-full")).doesNotExist();
+        }
     }
 
     /// Both kinds of backup fail, and leave the location as it is.
