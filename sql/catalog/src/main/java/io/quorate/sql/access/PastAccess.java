@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | A later grant or membership | Each privilege was held at the snapshot too |
 /// | A policy, which would judge by old rows | Row security limits the reader neither then nor now |
+/// | A view or routine that filters by old rows | It lends no right to read a table |
 /// | An old view or routine with its owner's rights | No view or routine of the statement has changed |
-/// | A security barrier, which is a policy in a view | It lends no rights |
 /// | The old schema of a moved object | The role has USAGE of the present schema |
 /// | The old parent of a detached table | The reader may read that table now |
 ///
 /// A *shared* snapshot is one that its exporter still holds. It shows no more than a transaction
-/// that began with the exporter's, so unchanged policies and barriers apply as usual there.
+/// that began with the exporter's, so unchanged policies, views and routines work as usual there.
 ///
 /// @param now the role in the newest catalog
 /// @param then the role in the catalog of the snapshot
@@ -47,14 +47,28 @@ public record PastAccess(Principal now, Principal then, boolean isShared) {
             throw changed.denied()
                     .withDetail("A SECURITY DEFINER routine uses it, and it has changed since.");
         }
-        if (now.isSuperuser()) {
-            return;
+        if (!now.isSuperuser()) {
+            checkRunner(required, scanned, changed);
         }
+        if (!isShared) {
+            (borrower == null ? this : of(borrower)).requireOwnReads(required, scanned);
+        }
+    }
+
+    /// Checks the role that runs the statement, and the owners of its views.
+    private void checkRunner(
+            RequiredPrivileges required,
+            List<TableDescriptor> scanned,
+            @Nullable Securable changed) {
         required.namespaces().forEach(name -> then.requireOnSchema(Right.USAGE, name));
         for (Need need : required.needs()) {
             checkNeed(need, required.namespaces());
-            if (need.by() != RequiredPrivileges.INVOKER && !isOwn(need)) {
-                checkLoan(need, changed, required);
+            if (changed != null && need.by() != RequiredPrivileges.INVOKER && !isOwn(need)) {
+                throw need.object()
+                        .denied()
+                        .withDetail(
+                                "It is read through a view, and %s %s has changed since that time."
+                                        .formatted(changed.noun(), changed.name()));
             }
         }
         for (Use use : required.policies().uses()) {
@@ -64,6 +78,11 @@ public record PastAccess(Principal now, Principal then, boolean isShared) {
                 checkDetached(use.by(), table, scanned);
             }
         }
+    }
+
+    /// Returns the rights of another role at the same snapshot.
+    public PastAccess of(Principal role) {
+        return new PastAccess(role, Principal.of(then.schema(), role.oid()), isShared);
     }
 
     /// Whether a routine of the snapshot still exists, and does the same with the same rights.
@@ -122,22 +141,30 @@ public record PastAccess(Principal now, Principal then, boolean isShared) {
                 });
     }
 
-    private void checkLoan(Need need, @Nullable Securable changed, RequiredPrivileges required) {
-        if (changed != null) {
-            throw need.object()
-                    .denied()
-                    .withDetail(
-                            "It is read through a view, and %s %s has changed since that time."
-                                    .formatted(changed.noun(), changed.name()));
+    /// Throws unless the role itself may read the tables that views and routines read for it.
+    private void requireOwnReads(RequiredPrivileges required, List<TableDescriptor> scanned) {
+        if (now.isSuperuser()) {
+            return;
         }
-        for (RequiredPrivileges.Named named : required.named()) {
-            if (!isShared
-                    && then.schema().object(named.oid()) instanceof ViewDescriptor view
-                    && view.isSecurityBarrier()
-                    && !now.owns(Securable.of(view))) {
-                throw refusal("view " + view.name(), "It is a security barrier.");
+        for (Need need : required.needs()) {
+            TableDescriptor table = then.schema().table(need.object().oid());
+            if (table == null || need.right() != Right.SELECT) {
+                continue;
             }
+            if (!isOwn(need) || !maySeeSchemaOf(table)) {
+                throw refusal(
+                        "table " + table.name(),
+                        "Role \"%s\" must be able to read it directly, then and now. A view or SECURITY DEFINER function lends no privileges here."
+                                .formatted(RoleDirectory.name(now.schema(), now.oid())));
+            }
+            checkDetached(RequiredPrivileges.INVOKER, table, scanned);
         }
+    }
+
+    private boolean maySeeSchemaOf(TableDescriptor old) {
+        TableDescriptor present = now.schema().table(old.oid());
+        return then.hasOnSchema(Right.USAGE, old.schema())
+                && (present == null || now.hasOnSchema(Right.USAGE, present.schema()));
     }
 
     private void checkPolicies(Use use, TableDescriptor table) {

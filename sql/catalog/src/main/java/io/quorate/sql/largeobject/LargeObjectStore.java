@@ -11,6 +11,8 @@ import io.quorate.common.error.Restart;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.api.VersionPage;
+import io.quorate.region.api.VersionQuery;
 import io.quorate.sql.catalog.codec.RoleCodec;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.tso.api.Timestamp;
@@ -18,6 +20,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record LargeObjectStore(InternalTransaction transaction, long database) {
     private static final int VERSION = 1;
     private static final int LOCK_BATCH_KEYS = 512;
+    private static final int PAGE_BYTES = 64 << 10;
 
     public record Comment(long oid, String text) {}
 
@@ -58,6 +62,35 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
     public @Nullable LargeObject find(long oid) {
         ByteSlice value = transaction.statement().get(Section.HEADERS.key(database, oid));
         return value == null ? null : decode(value).object();
+    }
+
+    /// Returns an object as it was just before its first deletion after `since`, up to this
+    /// transaction's start. Returns null if there is no such deletion.
+    ///
+    /// @param old the object at `since`
+    public @Nullable LargeObject beforeDeletion(
+            LargeObject old, Timestamp since, Function<VersionQuery, VersionQuery.Result> history) {
+        ByteSlice key = Section.HEADERS.key(database, old.oid());
+        KeyRange range = new KeyRange(key, key.successor());
+        VersionQuery query = new VersionQuery(range, since, transaction.start(), false, PAGE_BYTES);
+        LargeObject last = null;
+        boolean precedesDeletion = false;
+        while (query != null) {
+            VersionQuery.Result result = history.apply(query);
+            // Versions come newest first.
+            for (VersionPage.Cursor version = result.page().cursor(); version.next(); ) {
+                Cancellation.step();
+                ByteSlice value = version.value();
+                if (value == null) {
+                    last = old;
+                } else if (precedesDeletion) {
+                    last = decode(value).object();
+                }
+                precedesDeletion = value == null;
+            }
+            query = result.rest();
+        }
+        return last;
     }
 
     public LargeObject require(long oid) {

@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
+import io.quorate.region.api.VersionQuery;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
@@ -151,6 +152,11 @@ public final class SchemaManager {
     /// As [NodeTransactions#readAt].
     public InternalTransaction readAt(Timestamp snapshot) {
         return transactions.readAt(snapshot);
+    }
+
+    /// As [NodeTransactions#export].
+    public VersionQuery.Result versions(VersionQuery query) {
+        return transactions.export(query);
     }
 
     /// As [CatalogStore#forEachVersion].

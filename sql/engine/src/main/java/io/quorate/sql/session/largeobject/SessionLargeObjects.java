@@ -24,6 +24,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +113,7 @@ public final class SessionLargeObjects {
             return nested(
                     true,
                     () -> {
-                        authorize(store.require(oid), false);
+                        authorize(store.require(oid), false, transaction);
                         return store.data(oid).read(valid(position), length);
                     });
         }
@@ -124,7 +125,7 @@ public final class SessionLargeObjects {
                     position,
                     bytes.length(),
                     object -> {
-                        authorize(object, true);
+                        authorize(object, true, transaction);
                         store.data(oid).write(valid(position), bytes);
                     });
         }
@@ -133,13 +134,13 @@ public final class SessionLargeObjects {
         public long open(long oid, boolean isWritable) {
             requireSessionTransaction.run();
             if (isWritable && !active.readsPast()) {
-                authorize(readCurrent(() -> store.require(oid)), true);
+                authorize(readCurrent(() -> store.require(oid)), true, transaction);
                 return descriptors.open(oid, true, transaction, null);
             }
             return nested(
                     true,
                     () -> {
-                        authorize(store.require(oid), isWritable);
+                        authorize(store.require(oid), isWritable, transaction);
                         return descriptors.open(
                                 oid, isWritable, transaction, transaction.statement().view());
                     });
@@ -283,29 +284,45 @@ public final class SessionLargeObjects {
         }
     }
 
-    private void authorize(LargeObject object, boolean writes) {
+    private void authorize(LargeObject object, boolean writes, InternalTransaction own) {
         Principal principal = session.principal();
         object.require(principal, Right.SELECT);
         if (writes) {
             object.require(principal, Right.UPDATE);
         }
         PastAccess past = active.pastAccessOf(principal);
-        if (past != null && !principal.isSuperuser()) {
-            object.require(past.then(), Right.SELECT);
-            requireStillReadable(object, principal);
+        if (past != null) {
+            requireThenAndNow(object, past, own);
+            Principal borrower = active.borrower();
+            if (borrower != null && !past.isShared()) {
+                requireThenAndNow(object, past.of(borrower), own);
+            }
         }
     }
 
-    /// A snapshot of the past must not undo a REVOKE. An object that has been deleted since is only for its owner.
-    private void requireStillReadable(LargeObject past, Principal principal) {
+    /// A snapshot of the past must not undo a REVOKE. An object that has been deleted since is only
+    /// for its last owner, also if a new object has taken its oid.
+    private void requireThenAndNow(LargeObject old, PastAccess role, InternalTransaction own) {
+        if (role.now().isSuperuser()) {
+            return;
+        }
+        old.require(role.then(), Right.SELECT);
         InternalTransaction reader = schemas.begin(true);
         try {
-            LargeObject now =
-                    new LargeObjectStore(reader, session.login().database()).find(past.oid());
+            long database = session.login().database();
+            LargeObjectStore present = new LargeObjectStore(reader, database);
+            Timestamp writer = new LargeObjectStore(own, database).lastWriter(old.oid());
+            LargeObject deleted =
+                    own.start().equals(writer)
+                                    || Objects.equals(writer, present.lastWriter(old.oid()))
+                            ? null
+                            : present.beforeDeletion(
+                                    old, own.statement().readTimestamp(), schemas::versions);
+            LargeObject now = deleted == null ? present.find(old.oid()) : null;
             if (now == null) {
-                past.requireOwner(principal);
+                Objects.requireNonNullElse(deleted, old).requireOwner(role.now());
             } else {
-                now.require(principal, Right.SELECT);
+                now.require(role.now(), Right.SELECT);
             }
         } finally {
             reader.rollback();

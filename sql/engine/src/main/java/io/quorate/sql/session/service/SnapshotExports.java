@@ -1,7 +1,6 @@
 package io.quorate.sql.session.service;
 
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
@@ -12,7 +11,7 @@ import io.quorate.tso.api.Timestamp;
 ///
 /// The exporter holds a lock that is named after the snapshot, and an importer probes that lock.
 /// Neither mode conflicts with itself, so only an exporter makes a probe fail. The answer matters
-/// only to policies and security barriers, so a database without them takes no lock.
+/// only to policies, views and SECURITY DEFINER routines, so a database without them takes no lock.
 ///
 /// @param schema the database at the snapshot
 public record SnapshotExports(SessionLocks locks, Schema schema, Timestamp snapshot) {
@@ -45,7 +44,9 @@ public record SnapshotExports(SessionLocks locks, Schema schema, Timestamp snaps
 
     private boolean limitsRows() {
         return schema.tables().stream().anyMatch(table -> table.rowSecurity().isEnabled())
-                || schema.views().stream().anyMatch(ViewDescriptor::isSecurityBarrier);
+                || !schema.views().isEmpty()
+                || schema.routines().stream()
+                        .anyMatch(routine -> routine.attributes().isSecurityDefiner());
     }
 
     private LockTag tag() {

@@ -332,6 +332,8 @@ class FlashbackTest {
                 .isEqualTo("ERROR 42501");
 
         String peek = "SELECT peek() FROM generate_series(1, 1)" + asOf;
+        assertThat(other.ask(peek)).isEqualTo("ERROR 42501");
+        admin.run("GRANT SELECT ON t TO ann");
         assertThat(other.ask(peek)).isEqualTo("1");
         admin.run("DROP FUNCTION peek");
         assertThat(other.ask(peek)).isEqualTo("ERROR 42501");

@@ -126,7 +126,54 @@ class PastRightsTest {
     }
 
     @Test
-    void aViewOrRoutineLendsItsOwnersRightsOnlyWhileItIsUnchanged() {
+    void aRemovedMemberDoesNotReadItsTeamThroughAViewOrRoutine() {
+        admin.run("REVOKE ALL ON note FROM ann; SELECT lo_from_bytea(7, 'x')");
+        admin.run("CREATE TABLE member AS SELECT 'red' AS team");
+        admin.run("CREATE VIEW mine AS SELECT note.* FROM note JOIN member USING (team)");
+        admin.run("GRANT SELECT ON member, mine TO ann");
+        String definer = "CREATE FUNCTION %s() RETURNS bigint SECURITY DEFINER LANGUAGE %s AS '%s'";
+        admin.run(definer.formatted("counted", "sql", "SELECT count(*) FROM mine"));
+        admin.run(definer.formatted("outer", "plpgsql", "BEGIN RETURN counted();END"));
+        admin.run(definer.formatted("file", "sql", "SELECT length(lo_get(7)) FROM member"));
+        Moment then = now();
+        admin.run("DELETE FROM member");
+
+        List<String> reads =
+                List.of(
+                        "count(*) FROM mine",
+                        "counted() FROM (SELECT) s",
+                        "public.outer() FROM (SELECT) s");
+        reads.forEach(read -> assertEveryRead(then, read, DENIED));
+        assertEveryRead(then, "file() FROM (SELECT) s", DENIED);
+        for (String mode : List.of("follower", "stale", "leader")) {
+            ann.run("SET read_consistency = " + mode);
+            assertThat(ask("SELECT count(*) < 2 FROM mine")).isNotEqualTo(DENIED);
+        }
+
+        admin.run("GRANT SELECT ON note TO ann; INSERT INTO member VALUES ('blue')");
+        Moment granted = now();
+        reads.forEach(read -> assertEveryRead(granted, read, "1"));
+        admin.run("CREATE SCHEMA closed; ALTER TABLE note SET SCHEMA closed");
+        reads.forEach(read -> assertEveryRead(granted, read, DENIED));
+    }
+
+    @Test
+    void aDeletedLargeObjectIsForItsLastOwner() {
+        admin.run("CREATE ROLE bob");
+        ann.run("SELECT lo_from_bytea(n, 'x') FROM generate_series(7, 9) n");
+        Moment then = now();
+        admin.run("ALTER LARGE OBJECT 7 OWNER TO bob");
+        admin.run("ALTER LARGE OBJECT 8 OWNER TO bob");
+        admin.run("SELECT lo_unlink(n) FROM generate_series(7, 9) n");
+        ann.run("SELECT lo_create(8)");
+
+        assertEveryRead(then, "length(lo_get(7)) FROM (SELECT) s", DENIED);
+        assertEveryRead(then, "length(lo_get(8)) FROM (SELECT) s", DENIED);
+        assertEveryRead(then, "length(lo_get(9)) FROM (SELECT) s", "1");
+    }
+
+    @Test
+    void aViewOrRoutineLendsItsOwnersRightsInAnOpenSnapshotWhileItIsUnchanged() {
         admin.run("REVOKE ALL ON note FROM ann");
         admin.run(
                 "CREATE FUNCTION shown(text) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN true;END'");
@@ -140,18 +187,29 @@ class PastRightsTest {
         admin.run("CREATE " + definer.formatted("replaced", "note"));
         admin.run("CREATE " + definer.formatted("indirect", "note WHERE shown(team)"));
         Moment then = now();
+        String open = IMPORT.formatted(exporter.ask(EXPORT));
         admin.run("CREATE OR REPLACE VIEW narrowed AS SELECT * FROM note WHERE id = 1");
         admin.run("CREATE OR REPLACE " + definer.formatted("replaced", "note WHERE id = 1"));
         admin.run(
                 "CREATE OR REPLACE FUNCTION shown(text) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN false;END'");
 
-        assertEveryRead(then, "count(*) FROM plain", "2");
-        assertEveryRead(then, "kept() FROM (SELECT) s", "2");
-        for (String view : List.of("narrowed", "filtered", "barrier")) {
-            assertEveryRead(then, "count(*) FROM " + view, DENIED);
+        for (String read :
+                List.of("count(*) FROM plain", "count(*) FROM barrier", "* FROM kept()")) {
+            assertThat(ask(open + "SELECT " + read)).as(read).isEqualTo("2");
+            assertEveryRead(then, read, DENIED);
         }
-        assertEveryRead(then, "replaced() FROM (SELECT) s", DENIED);
-        assertEveryRead(then, "indirect() FROM (SELECT) s", DENIED);
+        for (String changed : List.of("narrowed", "filtered", "replaced()", "indirect()")) {
+            assertThat(ask(open + "SELECT * FROM " + changed)).as(changed).isEqualTo(DENIED);
+            assertEveryRead(then, "* FROM " + changed, DENIED);
+        }
+    }
+
+    @Test
+    void anOpenSnapshotLendsRightsInADatabaseWithoutPolicies() {
+        admin.run("REVOKE ALL ON note FROM ann; CREATE VIEW v AS TABLE note");
+        admin.run("GRANT SELECT ON v TO ann");
+        assertThat(ask(IMPORT.formatted(exporter.ask(EXPORT)) + "SELECT count(*) FROM v"))
+                .isEqualTo("2");
     }
 
     @Test
