@@ -55,14 +55,17 @@ public final class LaterNames {
         update.store();
     }
 
-    /// Runs after a restore of some objects of `source`. One that returns under its name keeps its age.
+    /// Runs after a restore of some objects of `source`. One that returns under its name keeps its
+    /// age if the database's owner restores it. Any other role could undo the removal of an object
+    /// that hid a built-in.
     public static void restore(
             List<CatalogObject> originals, Schema source, IdMap ids, DdlSession session) {
         LaterNames update = new LaterNames(session);
+        boolean keepsAge = session.principal().owns(Securable.of(update.after.database()));
         for (CatalogObject original : originals) {
             if (update.after.object(ids.id(original.oid()))
                     instanceof CatalogObject.InSchema copy) {
-                update.note(copy, original, source);
+                update.note(copy, keepsAge ? original : null, source);
             }
         }
         update.store();
