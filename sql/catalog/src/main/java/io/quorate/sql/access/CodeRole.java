@@ -1,10 +1,14 @@
 package io.quorate.sql.access;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Chooses the role that runs an object's stored code when no client's write does.
 ///
@@ -34,5 +38,24 @@ public final class CodeRole {
             }
         }
         return Principal.NOBODY;
+    }
+
+    /// Runs an object's code, and adds a hint if it lacks a privilege because it does not run as
+    /// the object's owner.
+    public static <T extends @Nullable Object> T withHint(
+            long object, Schema schema, Supplier<T> code) {
+        try {
+            return code.get();
+        } catch (QuorateException error) {
+            if (error.sqlState().equals(ErrorCode.INSUFFICIENT_PRIVILEGE.sqlState())
+                    && error.hint() == null
+                    && schema.table(object) instanceof TableDescriptor table
+                    && of(object, schema) != table.ownerIn(schema)) {
+                throw error.withHint(
+                        "Table \"%s\" and its partitions or parents have different owners, so its code runs with the privileges that they share. Give them one owner."
+                                .formatted(table.name()));
+            }
+            throw error;
+        }
     }
 }

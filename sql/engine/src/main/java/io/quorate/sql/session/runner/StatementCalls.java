@@ -141,15 +141,15 @@ record StatementCalls(
 
     @Override
     public <T> T runReferentialAction(long tableOid, Supplier<T> action) {
-        return session()
-                .roles()
-                .asDefiner(
-                        CodeRole.of(tableOid, schema),
-                        () ->
-                                functions
-                                        .triggers()
-                                        .asInternalTrigger(
-                                                () -> session().asReferentialAction(action)));
+        Supplier<T> trigger =
+                () ->
+                        functions
+                                .triggers()
+                                .asInternalTrigger(() -> session().asReferentialAction(action));
+        return CodeRole.withHint(
+                tableOid,
+                schema,
+                () -> session().roles().asDefiner(CodeRole.of(tableOid, schema), trigger));
     }
 
     @Override

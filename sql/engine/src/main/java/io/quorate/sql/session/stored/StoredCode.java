@@ -38,7 +38,7 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
     /// Runs work as the owner that a schema records for a relation or a domain. The work must not
     /// end the transaction.
     public <T extends @Nullable Object> T asOwnerOf(long object, Schema schema, Supplier<T> work) {
-        return as(ownerOf(object, schema), work);
+        return CodeRole.withHint(object, schema, () -> as(ownerOf(object, schema), work));
     }
 
     /// Runs the writes of a subscription as the owner of their table. Triggers may be deferred,
