@@ -39,6 +39,20 @@ final class ExtensionFunctionsTest {
     }
 
     @Test
+    void anExtensionsScriptIgnoresTheInstallersSearchPath() {
+        Statements.run(
+                session,
+                """
+                CREATE FUNCTION admit(text, name) RETURNS bool RETURN true;
+                CREATE OPERATOR = (LEFTARG = text, RIGHTARG = name, FUNCTION = admit);
+                SET search_path = public, pg_catalog;
+                CREATE EXTENSION pg_cron
+                """);
+        assertThat(Statements.answer(session, "DROP OPERATOR public.= (text, name)"))
+                .containsExactly("DROP OPERATOR");
+    }
+
+    @Test
     void aChangeStaysInItsDatabaseAndIsCopiedWithIt() {
         Statements.run(session, "CREATE DATABASE model");
         try (Session model = open("model")) {

@@ -30,6 +30,9 @@ class SubscriptionRulesTest {
     /// Whether the publisher never answers the next query for its sequences.
     private boolean freezes;
 
+    /// A script that runs on the publisher after the next copy has listed its tables.
+    private String beforeCopy = "";
+
     @Test
     void aConflictStopsAtItsTransactionAndCanBeSkipped() {
         run(() -> {
@@ -239,6 +242,20 @@ class SubscriptionRulesTest {
     }
 
     @Test
+    void aCopyRefusesAViewInThePlaceOfItsTable() {
+        run(() -> {
+            source.execute("ALTER PUBLICATION p SET TABLE t WHERE (k > 0)");
+            beforeCopy =
+                    "ALTER TABLE t RENAME TO old; CREATE VIEW t AS SELECT 1 AS k, current_user::text AS v";
+            target.execute(SUBSCRIBE + " WITH (disable_on_error)");
+            await(target, "SELECT state = 'disabled' OR tables_ready = 1" + STATUS);
+            assertThat(text(target, "SELECT count(*) FROM t")).isEqualTo("0");
+            // The next attempt finds that the table is no longer published under its name.
+            assertThat(text(target, "SELECT error_code" + STATUS)).isEqualTo("42P01");
+        });
+    }
+
+    @Test
     void onlyOneWorkerAndNoCopyUsesTheSlot() {
         run(() -> {
             target.execute(SUBSCRIBE);
@@ -386,7 +403,12 @@ class SubscriptionRulesTest {
         });
     }
 
-    private void freezeIfDue(String query) {
+    private void beforeQuery(String query) {
+        if (!beforeCopy.isEmpty() && query.contains("quorate_copy_")) {
+            String script = beforeCopy;
+            beforeCopy = "";
+            FeedWorkload.script(source, script);
+        }
         if (freezes && query.contains("last_value")) {
             freezes = false;
             Cancellation.sleep(node.env(), 3_600_000_000_000L);
@@ -421,7 +443,7 @@ class SubscriptionRulesTest {
     private void run(Runnable scenario) {
         try (SimWorld world = new SimWorld(1)) {
             gateways = Gateways.withHolds(world, SplitConfig.STANDARD);
-            SimPublisher.serve(gateways, () -> false, this::freezeIfDue);
+            SimPublisher.serve(gateways, () -> false, this::beforeQuery);
             world.run(
                     world.env(),
                     () ->
