@@ -15,8 +15,6 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.version.BuiltIn;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +22,6 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Gives a user's object the name of each built-in that is newer than users' objects of its kind.
 /// The objects are created at a cluster version that records no age, unless a test upgrades first.
@@ -133,17 +129,6 @@ final class LaterBuiltInsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"later-built-ins", "later-catalogs", "pgcrypto-own-names"})
-    void definitionsKeepTheirMeaningBesideOlderObjects(String name) throws IOException {
-        Path file = SessionScript.folder().resolveSibling("older-names").resolve(name + ".txt");
-        for (SessionScript.Step step : SessionScript.read(file).steps()) {
-            assertThat(String.join("\n", Statements.answer(session, step.sql())))
-                    .as(step.sql())
-                    .isEqualTo(step.answer());
-        }
-    }
-
     @Test
     void anOlderOverloadKeepsTheCallsThatNeedAConversionForBoth() {
         createFunction("lo_get(int8, int8, int8)");
@@ -233,10 +218,19 @@ final class LaterBuiltInsTest {
                 List.of(
                         "CREATE FUNCTION lo_unlink(oid) RETURNS int RETURN 1",
                         "CREATE VIEW pg_config AS SELECT 1",
+                        "CREATE TABLE pg_config AS SELECT 1",
                         "ALTER DOMAIN other RENAME TO tid")) {
             assertThat(Statements.answer(session, statement).getFirst())
                     .matches("ERROR 0A000: .* the name of a built-in needs cluster version 8");
         }
+    }
+
+    @Test
+    void anOlderIndexHidesNoSystemRelationButCanBeDropped() {
+        run("CREATE TABLE t (n int); CREATE INDEX pg_config ON t (n)");
+        upgrade();
+        assertValue("'pg_config'::regclass::oid < 16384", "t");
+        run("DROP INDEX pg_config");
     }
 
     private void upgrade() {

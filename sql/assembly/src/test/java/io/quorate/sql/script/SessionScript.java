@@ -2,6 +2,7 @@ package io.quorate.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.QuorateSql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,10 +17,11 @@ import java.util.stream.Stream;
 /// Blank lines part its blocks. A block is a remark, whose lines begin with `#`, or a statement,
 /// `----` and the answer. The answers are PostgreSQL's, except those of EXPLAIN and of a block
 /// directly below a remark `# Ours:`. A first remark `# Database: OPTIONS` gives the options of
-/// CREATE DATABASE.
+/// CREATE DATABASE. A remark `# Cluster version: N` holds the cluster at that version.
 public record SessionScript(Path file, List<String> blocks) {
     private static final String NAMES = "quorate.scripts";
     private static final String DATABASE = "# Database:";
+    private static final String CLUSTER_VERSION = "# Cluster version:";
     private static final String SEPARATOR = "\n----";
 
     /// A statement and its recorded answer.
@@ -75,6 +77,14 @@ public record SessionScript(Path file, List<String> blocks) {
     public String databaseOptions() {
         String first = blocks.getFirst().lines().findFirst().orElse("");
         return first.startsWith(DATABASE) ? first.substring(DATABASE.length()).strip() : "";
+    }
+
+    public int clusterVersion() {
+        return blocks.stream()
+                .filter(block -> block.startsWith(CLUSTER_VERSION))
+                .map(block -> Integer.valueOf(block.substring(CLUSTER_VERSION.length()).strip()))
+                .findFirst()
+                .orElse(VersionRange.SUPPORTED.newest());
     }
 
     /// Returns the statement that creates the script's database.

@@ -57,7 +57,9 @@ final class VariedLiteralsTest {
 
     private static void run(SessionScript script) {
         SplittableRandom random = randomOf(script);
-        QuorateSql engine = new LoneNode().engine();
+        LoneNode node = new LoneNode();
+        node.setClusterVersion(script.clusterVersion());
+        QuorateSql engine = node.engine();
         if (!script.databaseOptions().isEmpty()) {
             try (Session session = engine.open(QuorateSql.SUPERUSER, "postgres", Map.of())) {
                 Statements.run(session, "DROP DATABASE " + QuorateSql.DATABASE);
@@ -80,7 +82,10 @@ final class VariedLiteralsTest {
                         trial.compare(varied(sql, literals, random), differences);
                     }
                 }
-                Statements.answer(session, sql);
+                // FLASHBACK needs regions, which a lone node lacks.
+                if (!sql.regionMatches(true, 0, "FLASHBACK", 0, "FLASHBACK".length())) {
+                    Statements.answer(session, sql);
+                }
             }
         }
         assertThat(differences).as("-Dquorate.seed=%d", seed()).isEmpty();

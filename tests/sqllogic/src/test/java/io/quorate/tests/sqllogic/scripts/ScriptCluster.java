@@ -3,6 +3,9 @@ package io.quorate.tests.sqllogic.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.MachineDisk;
+import io.quorate.common.env.NodeId;
 import io.quorate.sql.AutomaticAnalyze;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.StoredCatalogCheck;
@@ -14,6 +17,7 @@ import io.quorate.sql.script.SessionScript.Step;
 import io.quorate.sql.script.Sisters;
 import io.quorate.sql.script.Statements;
 import io.quorate.tests.sqllogic.cluster.InProcessCluster;
+import io.quorate.tso.internal.HoldFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs scripts one after another on the cluster of a topology, each in a new database.
 ///
 /// The cluster starts with the first script. It is replaced if a script breaks off or leaves
-/// something that [#clean] does not remove, and after many splits.
+/// something that [#clean] does not remove, after many splits, and for another cluster version.
 final class ScriptCluster implements AutoCloseable {
     private static final Pattern EXPLAIN = Pattern.compile("(?i)\\bexplain\\b");
     private static final Pattern ORDER_BY = Pattern.compile("(?i)\\border\\s+by\\b");
@@ -41,6 +45,9 @@ final class ScriptCluster implements AutoCloseable {
     /// The splits, counted on each replica, after which a cluster is replaced. The regions of dropped
     /// tables merge only after garbage collection, and slow the cluster down until then.
     private static final int SPLITS_MAX = 1_500;
+
+    /// The nodes of the largest topology.
+    private static final int NODES_MAX = 4;
 
     /// The gauges that must return to 0 after a script.
     private static final List<String> IDLE_GAUGES =
@@ -74,7 +81,10 @@ final class ScriptCluster implements AutoCloseable {
 
     /// @param sharedState the answer to [#SHARED_STATE] before the first script
     private record Running(
-            InProcessCluster cluster, StoredCatalogCheck catalog, List<String> sharedState) {}
+            InProcessCluster cluster,
+            int version,
+            StoredCatalogCheck catalog,
+            List<String> sharedState) {}
 
     ScriptCluster(Topology topology, Path directory) {
         this.topology = topology;
@@ -148,7 +158,10 @@ final class ScriptCluster implements AutoCloseable {
 
     /// Returns a script's answers, after it has checked what the script leaves behind.
     private List<String> run(SessionScript script) throws IOException {
-        Running current = running == null ? start() : running;
+        if (running != null && running.version() != script.clusterVersion()) {
+            close();
+        }
+        Running current = running == null ? start(script.clusterVersion()) : running;
         running = current;
         InProcessCluster cluster = current.cluster();
         boolean isReusable = false;
@@ -174,9 +187,14 @@ final class ScriptCluster implements AutoCloseable {
         }
     }
 
-    private Running start() throws IOException {
-        InProcessCluster cluster =
-                topology.start(Files.createTempDirectory(directory, topology.toString()));
+    private Running start(int version) throws IOException {
+        Path data = Files.createTempDirectory(directory, topology.toString());
+        if (version < VersionRange.SUPPORTED.newest()) {
+            for (int node = 1; node <= NODES_MAX; node++) {
+                HoldFile.write(new MachineDisk(data.resolve(new NodeId(node).toString())), version);
+            }
+        }
+        InProcessCluster cluster = topology.start(data);
         cluster.nodes().forEach(node -> AutomaticAnalyze.stop(node.monitor().sql()));
         List<String> sharedState = clean(cluster);
         assertThat(Objects.requireNonNull(cluster.metrics().get(cluster.gateway().id())).snapshot())
@@ -184,7 +202,10 @@ final class ScriptCluster implements AutoCloseable {
                 .containsKeys(Topology.PLANS)
                 .containsKeys(IDLE_GAUGES.toArray(String[]::new));
         return new Running(
-                cluster, new StoredCatalogCheck(cluster.gateway().monitor().sql()), sharedState);
+                cluster,
+                version,
+                new StoredCatalogCheck(cluster.gateway().monitor().sql()),
+                sharedState);
     }
 
     private List<String> answers(SessionScript script, Running current) throws IOException {
