@@ -135,8 +135,10 @@ final class ServerSettings {
     }
 
     private void put(String name, String value, String builtInValue) {
-        // These locales format numbers and dates as C does.
-        boolean isC = name.startsWith("lc_") && value.matches("(?i)C\\.UTF-?8|POSIX");
+        // These locales format as C does. Only the currency symbol of en_US differs.
+        boolean isC =
+                (name.startsWith("lc_") && value.matches("(?i)C\\.UTF-?8|POSIX"))
+                        || (name.matches("lc_numeric|lc_time") && value.matches("en_US(\\..*)?"));
         values.put(name, isC ? "C" : value);
         if (isC || value.equals(builtInValue)) {
             builtIn.add(name);
@@ -171,11 +173,16 @@ final class ServerSettings {
                 continue;
             }
             try {
-                to.execute(assignment(database, name));
-                findings.add(
-                        Kind.NOTE,
-                        "a server-wide setting becomes a setting of the new database",
-                        describe(name));
+                // The target raises a notice for a value that it stores and does not apply.
+                List<String> notices = to.execute(assignment(database, name));
+                if (notices.isEmpty()) {
+                    findings.add(
+                            Kind.NOTE,
+                            "a server-wide setting becomes a setting of the new database",
+                            describe(name));
+                } else {
+                    findings.add(Kind.REFUSED, notices.getFirst(), name);
+                }
             } catch (SQLException failure) {
                 findings.add(Kind.REFUSED, failure, name);
             }

@@ -87,6 +87,13 @@ final class ServerConfigurationTest {
     }
 
     @Test
+    void aSettingThatTheTargetWouldIgnoreIsRefused() throws IOException, SQLException {
+        configure("xmloption = document\n");
+        assertThat(migrate(1, "check")).containsPattern("REFUSED: .*no effect.*\n +xmloption");
+        migrate(0, "check", "--accept=xmloption");
+    }
+
+    @Test
     void whatAPlainUserCannotReadIsRefused() throws IOException, SQLException {
         Sql.execute(
                 from,
