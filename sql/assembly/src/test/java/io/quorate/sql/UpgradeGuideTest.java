@@ -2,6 +2,7 @@ package io.quorate.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.OldData;
@@ -29,6 +30,8 @@ final class UpgradeGuideTest {
     @Test
     void aFunctionWithTheNameOfABuiltInIsFound() throws IOException {
         String check = checkOf("A script creates a function only if it is missing");
+        int newest = VersionRange.SUPPORTED.newest();
+        node.setClusterVersion(7);
         Statements.run(
                 session, "CREATE EXTENSION pgcrypto; CREATE FUNCTION own() RETURNS int RETURN 1");
         assertThat(rows(session, check)).isEmpty();
@@ -41,6 +44,7 @@ final class UpgradeGuideTest {
                 CREATE OR REPLACE FUNCTION setseed(float8) RETURNS int RETURN 7
                 """);
 
+        node.setClusterVersion(newest);
         assertThat(rows(session, check)).hasSize(3);
         assertThat(rows(session, "SELECT encrypt('a', 'key', 'aes'), decrypt('b'), setseed(0)"))
                 .containsExactly("\\x61|b|7");
