@@ -104,7 +104,8 @@ final class PostgresVersionTest {
         assertFails("SELECT public.crc32('a')", "42883");
         run(
                 "CREATE FUNCTION crc32(text) RETURNS int RETURN 7; CREATE TABLE pg_aios AS SELECT 'a' AS system_user");
-        assertThat(answer("SELECT crc32(system_user) FROM pg_aios")).isEqualTo("7");
+        assertThat(answer("SELECT crc32(system_user) FROM public.pg_aios")).isEqualTo("7");
+        assertThat(answer("SELECT count(*) FROM pg_aios")).as("the system view").isEqualTo("0");
     }
 
     @Test
