@@ -22,14 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class TableReads {
     private static final String VIEW = "pg_temp.quorate_read";
 
-    /// Returns a row for each of some names that a weaker role could give to a table of its own.
-    private static final String EXPOSED =
-            """
-            SELECT 1 FROM (VALUES %s) named (name) LEFT JOIN pg_class c ON c.oid = to_regclass(name)
-                LEFT JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE n.oid IS NULL OR %s OR %s
-            """;
-
     /// The weaker owners of the relations that the view reads. A relation that is newer than the
     /// transaction's snapshot gives NULL.
     private static final String OWNERS =
@@ -44,13 +36,6 @@ public final class TableReads {
     /// Only a superuser can give a function to a role that could not create it.
     private static final String LACKS_TEMPORARY =
             "SELECT 1 FROM pg_roles WHERE rolname = current_user AND NOT rolsuper AND NOT has_database_privilege(?::regrole, current_database(), 'TEMPORARY')";
-
-    private static final String FUNCTION =
-            """
-            GRANT SELECT ON %1$s TO %2$s;
-            CREATE FUNCTION %1$s() RETURNS SETOF %1$s LANGUAGE sql STABLE SECURITY DEFINER AS 'SELECT * FROM %1$s';
-            ALTER FUNCTION %1$s() OWNER TO %2$s
-            """;
 
     /// In a select list the function streams its rows. In FROM it would store them all first.
     private static final String THROUGH_FUNCTION =
@@ -95,14 +80,20 @@ public final class TableReads {
         return result;
     }
 
+    /// Tells whether a weaker role could give one of the names to a table of its own.
     private static boolean isExposed(SqlClient side, List<String> relations) throws SQLException {
         return side.exists(
-                EXPOSED.formatted(
-                        relations.stream()
-                                .map(name -> "(" + SqlClient.literal(name) + ")")
-                                .collect(Collectors.joining(", ")),
-                        OwnersCode.isWeaker("relowner"),
-                        OwnersCode.isWeaker("nspowner")));
+                """
+                SELECT 1 FROM (VALUES %s) named (name) LEFT JOIN pg_class c ON c.oid = to_regclass(name)
+                    LEFT JOIN pg_namespace n ON n.oid = relnamespace
+                WHERE n.oid IS NULL OR %s OR %s
+                """
+                        .formatted(
+                                relations.stream()
+                                        .map(name -> "(" + SqlClient.literal(name) + ")")
+                                        .collect(Collectors.joining(", ")),
+                                OwnersCode.isWeaker("relowner"),
+                                OwnersCode.isWeaker("nspowner")));
     }
 
     private static String confined(SqlClient side, List<String> relations, String query)
@@ -128,7 +119,13 @@ public final class TableReads {
                             .formatted(owner),
                     "42501");
         }
-        side.execute(FUNCTION.formatted(VIEW, owner));
+        side.execute(
+                """
+                GRANT SELECT ON %1$s TO %2$s;
+                CREATE FUNCTION %1$s() RETURNS SETOF %1$s LANGUAGE sql STABLE SECURITY DEFINER AS 'SELECT * FROM %1$s';
+                ALTER FUNCTION %1$s() OWNER TO %2$s
+                """
+                        .formatted(VIEW, owner));
         return THROUGH_FUNCTION;
     }
 }

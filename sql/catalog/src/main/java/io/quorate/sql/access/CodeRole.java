@@ -47,9 +47,10 @@ public final class CodeRole {
         try {
             return code.get();
         } catch (QuorateException error) {
+            TableDescriptor table = schema.table(object);
             if (error.sqlState().equals(ErrorCode.INSUFFICIENT_PRIVILEGE.sqlState())
                     && error.hint() == null
-                    && schema.table(object) instanceof TableDescriptor table
+                    && table != null
                     && of(object, schema) != table.ownerIn(schema)) {
                 throw error.withHint(
                         "Table \"%s\" and its partitions or parents have different owners, so its code runs with the privileges that they share. Give them one owner."

@@ -83,7 +83,10 @@ public final class LaterNames {
         names.remove(object.oid());
         if (original == null || !hasNameOf(original, object)) {
             record(object);
-        } else if (source.laterName(original) instanceof LaterName old) {
+            return;
+        }
+        LaterName old = source.laterName(original);
+        if (old != null) {
             names.put(object.oid(), new LaterName(object.oid(), old.version(), old.isPolyfill()));
         }
     }

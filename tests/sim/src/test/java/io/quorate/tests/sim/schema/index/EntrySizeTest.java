@@ -126,9 +126,10 @@ final class EntrySizeTest {
         client.run("ADMIN CHECK TABLE " + table);
         assertThat(client.query("SELECT max(length(%s)) FROM %s".formatted(column, table)))
                 .isEqualTo(String.valueOf(KEY_BYTES_MAX));
-        String lengthen = "ALTER TABLE %s ALTER %s TYPE text USING %s || 'x'";
-        assertThat(client.query(lengthen.formatted(table, column, column)))
-                .isEqualTo("ERROR 54000");
+        String lengthen =
+                "ALTER TABLE %s ALTER %s TYPE text USING %s || 'x'"
+                        .formatted(table, column, column);
+        assertThat(client.query(lengthen)).isEqualTo("ERROR 54000");
     }
 
     /// Gives row 1 a text of this length with its entry, as a build without the size check did. The
