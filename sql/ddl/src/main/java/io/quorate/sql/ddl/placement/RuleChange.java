@@ -106,6 +106,13 @@ public record RuleChange(
                 table, null, InheritedRules.ofTable(table, schema, database), database);
     }
 
+    /// Returns the rule of a temporary table, which is that of its database. The schema need have
+    /// neither the table nor its parents.
+    public static RuleChange ofTemporary(TableDescriptor table, Schema schema) {
+        PlacementRule database = InheritedRules.ofDatabase(schema);
+        return new RuleChange(table, null, database, database);
+    }
+
     private static List<DatabaseDescriptor> changedDatabases(Catalog before, Catalog after) {
         return after.databasesByOid().changesSince(before.databasesByOid()).stream()
                 .flatMap(change -> Stream.ofNullable(change.after()))

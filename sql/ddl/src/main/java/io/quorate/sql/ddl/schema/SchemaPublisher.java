@@ -97,7 +97,7 @@ public final class SchemaPublisher {
         if (table.isPartitioned() || catalog.database(database) == null) {
             return;
         }
-        RuleChange change = RuleChange.ofNew(table, catalog.schema(database));
+        RuleChange change = RuleChange.ofTemporary(table, catalog.schema(database));
         PlacementRule rule = InheritedRules.consistent(change.inherited());
         if (!rule.isConfined()) {
             return;

@@ -230,6 +230,9 @@ final class NewStorageZonesTest {
                                     + ROWS
                                     + "; ALTER TABLE a ALTER id TYPE bigint",
                             create + " ON COMMIT DELETE ROWS" + insert + insert,
+                            create
+                                    + " PARTITION BY HASH (id); CREATE TEMP TABLE a0 PARTITION OF a FOR VALUES WITH (MODULUS 1, REMAINDER 0)"
+                                    + insert,
                             // The empty table outlasts the safe point.
                             create + "; SELECT pg_sleep(15)" + insert,
                             create + insert + "; CREATE INDEX ON a (name); TRUNCATE a" + insert)) {
