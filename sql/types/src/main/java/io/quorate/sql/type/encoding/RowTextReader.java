@@ -3,8 +3,6 @@ package io.quorate.sql.type.encoding;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -17,9 +15,6 @@ import java.util.List;
 public final class RowTextReader {
     /// A `bytea` is decoded whenever this much of its text has arrived.
     private static final int BYTEA_TEXT_BYTES = 32 << 10;
-
-    /// The longest string of the JVM, in UTF-16.
-    private static final int TEXT_BYTES_MAX = (1 << 30) - 16;
 
     private static final ByteSlice HEX_PREFIX = ByteSlice.utf8("\\x");
 
@@ -100,11 +95,6 @@ public final class RowTextReader {
             size.countPlain(partBytes);
         } else {
             size.countText(partBytes, isAscii);
-        }
-        if (partBytes > TEXT_BYTES_MAX) {
-            throw new QuorateException(
-                    ErrorCode.PROGRAM_LIMIT_EXCEEDED,
-                    "the text of a value exceeds " + TEXT_BYTES_MAX + " bytes");
         }
     }
 

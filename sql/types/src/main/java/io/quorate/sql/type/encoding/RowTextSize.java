@@ -79,12 +79,13 @@ public final class RowTextSize {
 
     /// Counts the bytes that have arrived of the next value, a string or `bytea`.
     void countPlain(long length) {
-        ValueSize.check(length);
         countText(length, true);
     }
 
-    /// Counts the bytes that have arrived of the next value's text.
+    /// Counts the bytes that have arrived of the next value's text. That text has the limit of a
+    /// string value, because an input function and its error may copy it.
     void countText(long bytes, boolean isAscii) {
+        ValueSize.check(bytes);
         StatementMemory.need(heldBytes + (isAscii ? TEXT_COPIES : WIDE_TEXT_COPIES) * bytes);
     }
 
