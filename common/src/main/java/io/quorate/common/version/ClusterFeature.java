@@ -39,6 +39,7 @@ public enum ClusterFeature {
     OWNED_CHANGES(8, "a record of DROP OWNED and REASSIGN OWNED for FLASHBACK"),
     BACKUP_ORIGIN(8, "a backup that names its cluster"),
     ZONE_PATHS(8, "a catalog without the setting that makes zones paths"),
+    LEASED_NODES(8, "a request for the nodes that may hold locks"),
     ;
 
     private final int since;
