@@ -40,6 +40,8 @@ public enum ClusterFeature {
     BACKUP_ORIGIN(8, "a backup that names its cluster"),
     ZONE_PATHS(8, "a catalog without the setting that makes zones paths"),
     LEASED_NODES(8, "a request for the nodes that may hold locks"),
+    UNLOGGED_RELATIONS(8, "an unlogged table or sequence"),
+    SLOTS_WITHOUT_LIMIT(8, "a replication slot without a time limit"),
     ;
 
     private final int since;
