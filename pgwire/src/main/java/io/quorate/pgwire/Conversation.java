@@ -50,6 +50,9 @@ final class Conversation {
     private @Nullable Prepared unnamed;
     private boolean skipping;
 
+    /// The name of the portal that was bound last, until it runs or takes its snapshot.
+    private @Nullable String justBound;
+
     /// Whether ReadyForQuery was the last thing that happened.
     private boolean idle = true;
 
@@ -129,6 +132,9 @@ final class Conversation {
             return true;
         }
         idle = false;
+        if (justBound != null) {
+            followBind(justBound, message);
+        }
         if (skipping && !endsSkipping(message)) {
             return true;
         }
@@ -171,6 +177,36 @@ final class Conversation {
                     extended(message);
         }
         return true;
+    }
+
+    /// Gives a query the snapshot of its Bind. An Execute that follows at once takes the snapshot
+    /// itself, so that the query can still be forwarded or read a single key without one.
+    private void followBind(String name, FrontendMessage next) {
+        if (next instanceof FrontendMessage.DescribePortal) {
+            return;
+        }
+        justBound = null;
+        boolean isUsedUp =
+                switch (next) {
+                    case FrontendMessage.Execute execute -> execute.portal().equals(name);
+                    case FrontendMessage.ClosePortal close -> close.portal().equals(name);
+                    case FrontendMessage.Sync _ ->
+                            session.transactionStatus() == TransactionStatus.IDLE;
+                    case FrontendMessage.Terminate _,
+                            FrontendMessage.Gone _,
+                            FrontendMessage.Broken _ ->
+                            true;
+                    default -> false;
+                };
+        if (!isUsedUp && !skipping) {
+            try {
+                portals.require(name).portal().takeSnapshot();
+            } catch (RuntimeException | Error failure) {
+                report(InternalErrors.ofStatement(failure));
+                skipping = true;
+                io.send(reply.buffer());
+            }
+        }
     }
 
     private static boolean endsSkipping(FrontendMessage message) {
@@ -317,6 +353,7 @@ final class Conversation {
         descriptions.bound(prepared, bind.resultFormats());
 
         portals.bind(bind.portal(), prepared, bind.values(), bind.binary(), bind.resultFormats());
+        justBound = bind.portal();
         reply.bare('2');
     }
 

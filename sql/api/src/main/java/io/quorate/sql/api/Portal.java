@@ -12,6 +12,10 @@ public interface Portal extends AutoCloseable {
     /// Runs it, or goes on where it was suspended, giving up to `rowsMax` rows to `sink` (0: all).
     Outcome execute(int rowsMax, RowSink sink);
 
+    /// Takes the snapshot of a query that has not run yet. Call it if anything but its execution
+    /// follows its Bind. Other statements take their snapshots when they run.
+    default void takeSnapshot() {}
+
     /// Whether it is COPY FROM STDIN, during which the protocol ignores Sync.
     default boolean readsFromClient() {
         return false;

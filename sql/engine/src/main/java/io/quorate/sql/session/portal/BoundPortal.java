@@ -8,6 +8,7 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
+import io.quorate.sql.session.prepared.StatementHandle;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,29 @@ public final class BoundPortal extends NamedPortal {
     }
 
     @Override
+    public void takeSnapshot() {
+        if (state == State.NEW
+                && ((StatementHandle) statement()).isQuery()
+                && source instanceof QueryPortal query) {
+            owner.starting(statement());
+            state = State.NOT_RUNNABLE;
+            query.declare();
+            keepSuspended();
+            state = State.SUSPENDED;
+        }
+    }
+
+    private void keepSuspended() {
+        try {
+            owner.suspended(name());
+        } catch (QuorateException refused) {
+            // The portal stays until a rollback, but nothing counts its pages any more.
+            source.close();
+            throw refused;
+        }
+    }
+
+    @Override
     public Outcome execute(int rowsMax, RowSink sink) {
         owner.requireUsable(statement());
         if (state == State.NOT_RUNNABLE) {
@@ -64,13 +88,7 @@ public final class BoundPortal extends NamedPortal {
                         ? source.execute(rowsMax, counting)
                         : replay(remainder, rowsMax, counting);
         if (outcome instanceof Outcome.Suspended) {
-            try {
-                owner.suspended(name());
-            } catch (QuorateException refused) {
-                // The portal stays until a rollback, but nothing counts its pages any more.
-                source.close();
-                throw refused;
-            }
+            keepSuspended();
         }
         if (returnsRows() || statement().isEmpty()) {
             state = outcome instanceof Outcome.Suspended ? State.SUSPENDED : State.EXHAUSTED;

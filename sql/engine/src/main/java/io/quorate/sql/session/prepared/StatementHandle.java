@@ -16,6 +16,7 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.monitor.NormalizedStatement;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.plancache.CachedPlan;
 import io.quorate.sql.session.plancache.PlanChoice;
 import io.quorate.sql.session.plancache.PlanSpace;
@@ -74,6 +75,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     private boolean hasPlan;
     private boolean isCacheable;
     private boolean writes;
+    private boolean isQuery;
     private long treeBytes;
     private long planBytes;
 
@@ -199,6 +201,9 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         plan = newPlan;
         hasPlan = true;
         writes = newPlan.physical().writes();
+        isQuery =
+                newPlan.physical().kind() == PhysicalPlan.Kind.SELECT
+                        && !newPlan.physical().changesInWith();
         planBytes = PlanSpace.planBytes();
         dropped = null;
         bound = null;
@@ -255,6 +260,11 @@ public final class StatementHandle implements Prepared, ScriptStatement {
 
     public boolean writes() {
         return writes;
+    }
+
+    /// Whether it is a query that changes no rows. It may lock them.
+    public boolean isQuery() {
+        return isQuery;
     }
 
     public boolean hasPlan() {
