@@ -155,6 +155,7 @@ final class TestDatabase {
     }
 
     private ExecutionContext context() {
+        var idle = new ClusterActivity(List.of(), new LockListing(List.of(), List.of(), null));
         return new ExecutionContext(
                 transaction,
                 new Object[0],
@@ -167,9 +168,8 @@ final class TestDatabase {
                         List::of,
                         List::of,
                         List::of,
-                        () ->
-                                new ClusterActivity(
-                                        List.of(), new LockListing(List.of(), List.of(), null)),
+                        () -> idle,
+                        () -> idle,
                         sequences ->
                                 sequences.stream()
                                         .map(each -> new SequencePosition(each.first(), false))

@@ -202,6 +202,7 @@ class SystemCatalogTest {
                         "",
                         "sighup",
                         "default");
+        var idle = new ClusterActivity(List.of(), new LockListing(List.of(), List.of(), null));
         SystemContext context =
                 new SystemContext(
                         of,
@@ -211,9 +212,8 @@ class SystemCatalogTest {
                         () -> List.of(),
                         () -> List.of(),
                         () -> List.of(),
-                        () ->
-                                new ClusterActivity(
-                                        List.of(), new LockListing(List.of(), List.of(), null)),
+                        () -> idle,
+                        () -> idle,
                         sequences ->
                                 sequences.stream()
                                         .map(each -> new SequencePosition(each.first(), false))

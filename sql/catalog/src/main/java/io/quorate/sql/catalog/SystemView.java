@@ -184,7 +184,8 @@ public record SystemView(
     /// @param settings the session's, in the order of their names
     /// @param prepared the session's, as `settings`
     /// @param sessions those of the cluster
-    /// @param activity the sessions with their locks
+    /// @param activity the sessions and locks of the nodes that answer
+    /// @param activityWithAllLocks as `activity`, but it waits for silent nodes that may hold locks
     /// @param usage the counters of a database's tables, or for [Catalog#SHARED] those of all databases
     /// @param transactionUsage the counts of the session's running transaction
     /// @param query the statement that the client sent
@@ -198,6 +199,7 @@ public record SystemView(
             Supplier<List<OpenCursor>> cursors,
             Supplier<List<SessionActivity>> sessions,
             Supplier<ClusterActivity> activity,
+            Supplier<ClusterActivity> activityWithAllLocks,
             Function<List<SequenceDescriptor>, List<SequencePosition>> positions,
             LongFunction<UsageTotals> usage,
             Supplier<UsageTotals> transactionUsage,

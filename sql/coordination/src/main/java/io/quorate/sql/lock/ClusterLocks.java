@@ -6,6 +6,10 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
+import io.quorate.common.env.Slack;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.host.LockHost;
 import io.quorate.sql.lock.host.SingleNodeAuthority;
 import io.quorate.sql.lock.host.TermStart;
@@ -27,9 +31,11 @@ import io.quorate.txn.api.WaitGraph;
 import io.quorate.txn.api.WaitGraph.Blocker;
 import io.quorate.txn.api.WaitGraph.Waiter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +52,9 @@ public final class ClusterLocks {
 
     /// A node that is silent for so long may lose its row and table locks to others as well.
     private static final long SILENCE_NANOS = 3_000_000_000L;
+
+    /// How long a complete list waits for a node. It covers an election and the longest lease.
+    private static final long LISTING_NANOS = 15_000_000_000L;
 
     private static final long RETRY_NANOS = 200_000_000L;
 
@@ -83,6 +92,7 @@ public final class ClusterLocks {
         env.network().serve(LockWire.SYNC, (from, sync) -> host(sync.space()).handle(from, sync));
         env.network().serve(LockWire.BLOCKERS, (_, question) -> blockersHere(question));
         env.network().serve(LockWire.LIST, (_, _) -> listHere());
+        env.network().serve(LockWire.LEASED, (_, nodes) -> leasedHere(nodes));
 
         env.network()
                 .listen(LockWire.NEWS, (_, news) -> client(news.space()).receive(news.reply()));
@@ -133,10 +143,58 @@ public final class ClusterLocks {
 
     /// The locks and transactions of all nodes that answer.
     public LockListing list() {
+        return merged(listOn(meta.nodes(), _ -> false).values());
+    }
+
+    /// The locks and transactions of the cluster. Waits until a silent node answers or has lost its
+    /// locks, and throws CONNECTION_FAILURE if neither happens.
+    public LockListing listAll() {
+        long beganNanos = env.clock().nanos();
+        while (true) {
+            List<NodeId> silent = new ArrayList<>(meta.nodes());
+            Map<NodeId, LockListing> listings = listOn(silent, _ -> false);
+            silent.removeAll(listings.keySet());
+            List<NodeId> missing =
+                    silent.isEmpty() || !ClusterFeature.LEASED_NODES.isActive(env)
+                            ? List.of()
+                            : leased(silent);
+            if (missing.isEmpty()) {
+                return merged(listings.values());
+            }
+            if (env.clock().nanos() - beganNanos >= Slack.stretch(env, LISTING_NANOS)) {
+                throw new QuorateException(
+                                ErrorCode.CONNECTION_FAILURE,
+                                "cannot list the locks, because node %d does not answer"
+                                        .formatted(missing.getFirst().value()))
+                        .withHint("Check SHOW NODES, and ask another node.");
+            }
+            Cancellation.sleep(env, RETRY_NANOS);
+        }
+    }
+
+    /// Returns those of the nodes that may hold locks, or all if the host does not answer.
+    private List<NodeId> leased(List<NodeId> nodes) {
+        NodeId host = authority.leader();
+        return host == null
+                ? nodes
+                : new Broadcast<>(env, LockWire.LEASED, CALL_NANOS, this::leasedHere)
+                        .ask(List.of(host), nodes)
+                        .getOrDefault(host, nodes);
+    }
+
+    private List<NodeId> leasedHere(List<NodeId> nodes) {
+        Set<NodeId> leased = new TreeSet<>();
+        for (LockSpace space : LockSpace.values()) {
+            leased.addAll(Objects.requireNonNullElse(host(space).leasedNodes(), nodes));
+        }
+        return nodes.stream().filter(leased::contains).toList();
+    }
+
+    private static LockListing merged(Collection<LockListing> listings) {
         List<LockListing.Lock> locks = new ArrayList<>();
         List<LockListing.Running> transactions = new ArrayList<>();
         SortedMap<Timestamp, Timestamp> assigned = new TreeMap<>();
-        for (LockListing listing : listOn(meta.nodes(), _ -> false).values()) {
+        for (LockListing listing : listings) {
             locks.addAll(listing.locks());
             transactions.addAll(listing.transactions());
             if (listing.ids() != null) {

@@ -23,6 +23,7 @@ import io.quorate.sql.exec.constraint.DuplicateKey;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.internal.replication.MigrationNames;
+import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.explain.CallerMeter;
@@ -337,12 +338,15 @@ final class SessionParts implements AutoCloseable {
         Supplier<List<PreparedStatement>> prepared = named::listed;
         Supplier<List<OpenCursor>> openCursors = cursors::listed;
         Supplier<List<SessionActivity>> sessions = services.coordination().sessions()::all;
+        ClusterLocks locks = services.coordination().locks();
         Supplier<ClusterActivity> activity =
                 () ->
                         ClusterActivity.gather(
-                                services.env(),
-                                services.coordination().sessions(),
-                                services.coordination().locks());
+                                services.env(), services.coordination().sessions(), locks::list);
+        Supplier<ClusterActivity> activityWithAllLocks =
+                () ->
+                        ClusterActivity.gather(
+                                services.env(), services.coordination().sessions(), locks::listAll);
         Function<List<SequenceDescriptor>, List<SequencePosition>> positions =
                 bound -> {
                     List<SequenceDescriptor> newest =
@@ -368,6 +372,7 @@ final class SessionParts implements AutoCloseable {
                     openCursors,
                     sessions,
                     activity,
+                    activityWithAllLocks,
                     positions,
                     usage,
                     transactionUsage,

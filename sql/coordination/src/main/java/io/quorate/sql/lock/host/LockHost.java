@@ -62,6 +62,15 @@ public final class LockHost {
         return current == null || joining.get() > 0 ? null : update(current, LockTable::leases);
     }
 
+    /// As [LockTable#leasedNodes]. Null if this node is not the host.
+    public @Nullable List<NodeId> leasedNodes() {
+        Reading reading = authority.now();
+        LockTable current = reading == null ? null : tableOf(reading);
+        return reading == null || current == null
+                ? null
+                : update(current, locks -> locks.leasedNodes(now(reading)));
+    }
+
     /// Revokes the expired leases, as for a session that waits for a lock.
     public void revokeExpired() {
         Reading reading = authority.now();

@@ -98,6 +98,19 @@ final class LockTable {
                 members.values().stream().map(member -> member.lease).toList(), endedBy);
     }
 
+    /// The nodes whose leases have not run out, so that their locks still bind others.
+    List<NodeId> leasedNodes(Now now) {
+        return members.values().stream()
+                .filter(member ->
+                        !member.isEnding && silentNanos(member, now) <= space.leaseNanos())
+                .map(member -> member.lease.node())
+                .toList();
+    }
+
+    private static long silentNanos(Member member, Now now) {
+        return now.nanos() - member.renewedNanos - now.slackNanos();
+    }
+
     /// Admits a lease that has been replicated.
     Reply join(Lease lease, LockSync sync, Now now) {
         Member member = new Member(lease);
@@ -157,7 +170,7 @@ final class LockTable {
     }
 
     private boolean hasExpired(Member member, Now now) {
-        long silentNanos = now.nanos() - member.renewedNanos - now.slackNanos();
+        long silentNanos = silentNanos(member, now);
         if (!member.isSuspected && silentNanos > space.leaseNanos() / 2) {
             member.isSuspected = true;
             member.suspectedNanos = now.nanos();

@@ -5,6 +5,7 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.Network.Topic;
+import io.quorate.common.env.NodeId;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.rpc.LockSync.Reply;
 import io.quorate.txn.api.WaitGraph.Blocker;
@@ -41,6 +42,13 @@ public final class LockWire {
                     "lock-list",
                     Codecs.versioned(1, ListLocks.class),
                     Codecs.versioned(1, LockListing.class));
+
+    /// Asks the host which of these nodes may hold locks. Any other node returns them all.
+    public static final Service<List<NodeId>, List<NodeId>> LEASED =
+            new Service<>(
+                    "lock-leased",
+                    Codecs.versioned(1, Codecs.list(Codecs.of(NodeId.class))),
+                    Codecs.versioned(1, Codecs.list(Codecs.of(NodeId.class))));
 
     /// Asks the host whom a session waits for.
     ///

@@ -61,10 +61,16 @@ public final class LockFamily {
     }
 
     private static void fill(SystemContext context, RowSet rows) {
-        ClusterActivity activity = context.activity().get();
+        ClusterActivity activity = context.activityWithAllLocks().get();
         LockListing listing = activity.locks();
         Map<Integer, Long> databases = new HashMap<>();
         activity.sessions().forEach(each -> databases.put(each.processId(), each.database()));
+        if (!listing.locks().stream().allMatch(lock -> databases.containsKey(lock.session()))) {
+            // The list of locks has waited for a node that the list of sessions lacks.
+            context.sessions()
+                    .get()
+                    .forEach(each -> databases.put(each.processId(), each.database()));
+        }
         // Several of our modes can have one name.
         Set<List<Object>> shown = new HashSet<>();
         for (LockListing.Lock lock : listing.locks()) {
