@@ -9,7 +9,8 @@ import java.util.List;
 
 /// What one query holds, in memory and on disk. For one thread.
 ///
-/// The quota binds what can go to disk and what cannot each by itself. Steps that can go to disk get
+/// The quota only decides when steps go to disk. What cannot go there is limited by the query's
+/// share of the heap alone, so no quota makes a query run out of memory. Steps that can go to disk get
 /// memory as they ask for it, up to the quota; but a small part ([#FLOOR_PARTS]) is each one's own, or a
 /// step that begins after another took everything could not even work from disk. So a query with `n`
 /// such steps at the same time holds at most `1 + n / 32` times its quota.
@@ -69,7 +70,7 @@ public final class Workspace implements AutoCloseable {
         this.files = files;
         this.quotaBytes = quotaBytes;
         this.spillableBytesMax = Math.min(quotaBytes, node.queryBytesMax(true));
-        this.fixedBytesMax = Math.min(quotaBytes, node.queryBytesMax(false));
+        this.fixedBytesMax = node.queryBytesMax(false);
     }
 
     /// For a step that goes on from disk where there is no more memory.
@@ -168,10 +169,7 @@ public final class Workspace implements AutoCloseable {
                     .withDetail(
                             "Single values, such as what array_agg makes, and the results of"
                                     + " subqueries in expressions have to be in memory.")
-                    .withHint(
-                            fixedBytesMax < quotaBytes
-                                    ? "Ask for fewer rows at once, or give the node more memory."
-                                    : "Ask for fewer rows at once, or increase work_mem.");
+                    .withHint("Ask for fewer rows at once, or give the node more memory.");
         }
         if (!tryTake(bytes, false)) {
             throw new QuorateException(
