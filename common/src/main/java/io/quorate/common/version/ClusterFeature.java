@@ -38,6 +38,7 @@ public enum ClusterFeature {
     COUNTED_RESUMPTIONS(8, "a count of how often an index job was resumed"),
     OWNED_CHANGES(8, "a record of DROP OWNED and REASSIGN OWNED for FLASHBACK"),
     BACKUP_ORIGIN(8, "a backup that names its cluster"),
+    CLIENT_ENCODINGS(8, "a client encoding other than UTF8"),
     ZONE_PATHS(8, "a catalog without the setting that makes zones paths"),
     LEASED_NODES(8, "a request for the nodes that may hold locks"),
     UNLOGGED_RELATIONS(8, "an unlogged table or sequence"),
