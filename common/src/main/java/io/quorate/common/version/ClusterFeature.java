@@ -43,6 +43,7 @@ public enum ClusterFeature {
     LEASED_NODES(8, "a request for the nodes that may hold locks"),
     UNLOGGED_RELATIONS(8, "an unlogged table or sequence"),
     SLOTS_WITHOUT_LIMIT(8, "a replication slot without a time limit"),
+    EXACT_LOCALES(8, "a database whose collations have exactly PostgreSQL's rules"),
     ;
 
     private final int since;
