@@ -191,7 +191,10 @@ record ReverseStream(Move move) {
                             .accept(
                                     "WARNING: "
                                             + table.name()
-                                            + " has no usable replica identity, so the source's rows are current only after `quorate migrate revert`");
+                                            + (table.isLogged()
+                                                    ? " has no usable replica identity"
+                                                    : " is unlogged")
+                                            + ", so the source's rows are current only after `quorate migrate revert`");
                 }
             }
         }

@@ -95,7 +95,7 @@ public record Publication(
     }
 
     public static boolean isPublishable(TableDescriptor table) {
-        return table.query() == null && !Schema.isTemporary(table.schema());
+        return table.query() == null && !table.isUnlogged() && !Schema.isTemporary(table.schema());
     }
 
     public int actionBits() {
@@ -142,7 +142,7 @@ public record Publication(
     private @Nullable Route routeAmong(List<TableDescriptor> lineage, Schema schema) {
         for (int level = lineage.size() - 1; level >= 0; level--) {
             TableDescriptor target = lineage.get(level);
-            if (canTarget(target)) {
+            if (canTarget(target) && isPublishable(target)) {
                 return new Route(
                         this,
                         target,

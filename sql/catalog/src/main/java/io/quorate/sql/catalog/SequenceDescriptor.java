@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param ownerColumn that column's id
 /// @param cache how many values a session preallocates
 /// @param restart the last RESTART; null if the sequence still counts from where it was created
+/// @param isUnlogged shown in catalogs and dumps. The sequence is as durable as any other
 public record SequenceDescriptor(
         long oid,
         String schema,
@@ -28,7 +29,8 @@ public record SequenceDescriptor(
         long ownerTable,
         int ownerColumn,
         long cache,
-        @Nullable Restart restart)
+        @Nullable Restart restart,
+        boolean isUnlogged)
         implements CatalogObject.InSchema {
     /// What a query sees of a sequence.
     public static final List<SystemView.SystemColumn> COLUMNS =
@@ -70,7 +72,8 @@ public record SequenceDescriptor(
                 ownerTable,
                 ownerColumn,
                 cache,
-                null);
+                null,
+                false);
     }
 
     /// The id under which its position is stored.
@@ -105,6 +108,10 @@ public record SequenceDescriptor(
 
     public SequenceDescriptor withRestart(@Nullable Restart newRestart) {
         return RecordCopy.of(this).set(SequenceDescriptor::restart).to(newRestart).build();
+    }
+
+    public SequenceDescriptor withUnlogged(boolean unlogged) {
+        return RecordCopy.of(this).set(SequenceDescriptor::isUnlogged).to(unlogged).build();
     }
 
     /// @param table 0 for none

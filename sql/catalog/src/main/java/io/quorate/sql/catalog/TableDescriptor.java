@@ -55,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 /// @param notNulls one for each NOT NULL column if its database names those constraints; otherwise empty
 /// @param computed how far its indexes and rows are known to agree with corrected built-ins
 /// @param hints its storage parameters that are only shown, as `name=value`
+/// @param isUnlogged whether publications leave it out. Its rows are as durable as any others
 public record TableDescriptor(
         long oid,
         String schema,
@@ -82,7 +83,8 @@ public record TableDescriptor(
         boolean isReference,
         List<NotNullDescriptor> notNulls,
         ComputedData computed,
-        List<String> hints)
+        List<String> hints,
+        boolean isUnlogged)
         implements Relation, CatalogObject.InSchema {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
@@ -665,7 +667,8 @@ public record TableDescriptor(
                 isReference,
                 notNulls,
                 newComputed,
-                hints);
+                hints,
+                isUnlogged);
     }
 
     private RecordCopy<TableDescriptor> sameVersion() {

@@ -56,7 +56,8 @@ public final class TableDraft {
                         false,
                         List.of(),
                         ComputedData.UNKNOWN,
-                        List.of()));
+                        List.of(),
+                        false));
     }
 
     TableDraft(TableDescriptor previous) {
@@ -154,6 +155,11 @@ public final class TableDraft {
 
     public TableDraft hints(List<String> options) {
         table.set(TableDescriptor::hints).to(options);
+        return this;
+    }
+
+    public TableDraft unlogged(boolean isUnlogged) {
+        table.set(TableDescriptor::isUnlogged).to(isUnlogged);
         return this;
     }
 

@@ -21,6 +21,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.parse.ast.kind.Persistence;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SqlType;
@@ -53,6 +54,10 @@ final class CreateTableAs {
         Statement query = create.source();
         TableDescriptor table;
         if (create.materializedView()) {
+            if (create.persistence() == Persistence.UNLOGGED) {
+                throw new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED, "materialized views cannot be unlogged");
+            }
             Schema schema = session.changes().known();
             BoundView bound = session.definitions().view((Query) query);
             if (Uses.of(bound.query(), schema).stream()

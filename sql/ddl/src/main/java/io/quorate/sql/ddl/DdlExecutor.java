@@ -58,6 +58,7 @@ import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.table.TableBuilder;
 import io.quorate.sql.ddl.table.TableChanges;
+import io.quorate.sql.ddl.table.UnloggedRelations;
 import io.quorate.sql.ddl.type.DomainChanges;
 import io.quorate.sql.ddl.type.TypeAlterations;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -124,9 +125,7 @@ public final class DdlExecutor {
                 session);
         int replicas = TableReplicas.set(statement.storage(), 0, meta);
         TablePlacement placement = PlacementOptions.set(statement.storage(), TablePlacement.NONE);
-        if (statement.persistence() == Persistence.UNLOGGED) {
-            session.notice("01000", "every table is logged");
-        }
+
         SchemaTransaction changes = session.changes();
         // Nobody may go on deleting what the new table will refer to without looking there.
         changes.lock(DdlLock.EXTEND, Relations.referencedTables(statement, session));
@@ -158,6 +157,9 @@ public final class DdlExecutor {
         IdBlock ids = new IdBlock(meta, TableBuilder.idsOf(statement.elements()));
         TableBuilder builder =
                 new TableBuilder(session, ids, schema, schemaName, name, ids.getAsLong(), 1);
+        if (UnloggedRelations.ofTable(statement, schemaName, session)) {
+            builder.declareUnlogged();
+        }
         parents.forEach(builder::inherit);
         List<LikeClause> copied = new ArrayList<>();
         for (TableStatement.TableElement element : statement.elements()) {
@@ -340,6 +342,7 @@ public final class DdlExecutor {
             new TreeIndexes(indexes, session).attach(statement.name(), attach.index());
             return;
         }
+        UnloggedRelations.refuseRepeated(statement.actions());
         Schema before = session.changes().known();
         Relation original = Relations.find(statement.name(), session);
 
@@ -494,6 +497,11 @@ public final class DdlExecutor {
         }
         Relation found = Relations.find(statement.name(), session);
         if (found == null
+                && first instanceof AlterAction.SetLogged set
+                && UnloggedRelations.setOfSequence(statement.name(), set, session)) {
+            return true;
+        }
+        if (found == null
                 && StorageHints.acceptOnIndexOrSequence(statement.name(), first, session)) {
             return true;
         }
@@ -551,6 +559,7 @@ public final class DdlExecutor {
                     case AlterAction.AddConstraint _ -> "ADD CONSTRAINT";
                     case AlterAction.DropConstraint _ -> "DROP CONSTRAINT";
                     case AlterAction.Inherit _ -> "INHERIT";
+                    case AlterAction.SetLogged set -> set.logged() ? "SET LOGGED" : "SET UNLOGGED";
                     case AlterAction.SetRowSecurity set -> set.words();
                     case AlterAction.NoInherit _ -> "NO INHERIT";
                     default -> null;
@@ -615,6 +624,11 @@ public final class DdlExecutor {
     }
 
     public void createView(ObjectStatement.CreateView statement, DdlSession session) {
+        if (statement.persistence() == Persistence.UNLOGGED) {
+            throw new QuorateException(
+                    ErrorCode.SYNTAX_ERROR,
+                    "views cannot be unlogged because they do not have storage");
+        }
         views.create(
                 statement, schemaFor(statement.name(), statement.persistence(), session), session);
     }
@@ -646,13 +660,16 @@ public final class DdlExecutor {
         }
         SequenceDescriptor sequence =
                 SequenceBuilder.build(
-                        meta.allocateIds(1),
-                        schemaName,
-                        name,
-                        SqlType.INT8,
-                        statement.options(),
-                        0,
-                        0);
+                                meta.allocateIds(1),
+                                schemaName,
+                                name,
+                                SqlType.INT8,
+                                statement.options(),
+                                0,
+                                0)
+                        .withUnlogged(
+                                UnloggedRelations.ofNew(
+                                        statement.persistence(), schemaName, session));
         changes.put(new SequenceChanges(session).withOwner(sequence, statement.options()));
     }
 

@@ -130,7 +130,8 @@ final class Constraints {
             if (tokens.accept("(")) {
                 options = sequenceOptions();
                 while (tokens.atAny("logged", "unlogged")) {
-                    options.add(new SequenceOption.Logging(tokens.next().position()));
+                    int at = tokens.position();
+                    options.add(new SequenceOption.Logging(tokens.next().is("logged"), at));
                     options.addAll(sequenceOptions());
                 }
                 tokens.expect(")");

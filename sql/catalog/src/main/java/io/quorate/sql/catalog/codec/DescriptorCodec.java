@@ -83,6 +83,9 @@ public final class DescriptorCodec {
     /// Of a table with [TableDescriptor#hints], from cluster version 7 on.
     private static final int WITH_HINTS = 26;
 
+    /// Of an unlogged table or sequence, from cluster version 8 on.
+    private static final int WITH_UNLOGGED = 27;
+
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
 
@@ -233,6 +236,9 @@ public final class DescriptorCodec {
         if (version >= WITH_HINTS) {
             writeList(table.hints(), out, (hint, to) -> to.putString(hint));
         }
+        if (version >= WITH_UNLOGGED) {
+            out.putBoolean(table.isUnlogged());
+        }
         return out.toSlice();
     }
 
@@ -244,6 +250,9 @@ public final class DescriptorCodec {
 
     /// The oldest version that has all parts of the table.
     private static int versionOf(TableDescriptor table) {
+        if (table.isUnlogged()) {
+            return WITH_UNLOGGED;
+        }
         if (!table.hints().isEmpty()) {
             return WITH_HINTS;
         }
@@ -344,7 +353,8 @@ public final class DescriptorCodec {
                 version >= WITH_REFERENCE && in.getBoolean(),
                 version >= WITH_NOT_NULLS ? PartCodecs.NOT_NULLS.read(in) : List.of(),
                 version >= WITH_COMPUTED_DATA ? COMPUTED_DATA.read(in) : ComputedData.UNKNOWN,
-                version >= WITH_HINTS ? readList(in, ByteReader::getString) : List.of());
+                version >= WITH_HINTS ? readList(in, ByteReader::getString) : List.of(),
+                version >= WITH_UNLOGGED && in.getBoolean());
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -416,7 +426,12 @@ public final class DescriptorCodec {
 
     public static ByteSlice write(SequenceDescriptor sequence) {
         ByteWriter out = new ByteWriter(96);
-        out.putByte(VERSION);
+        if (sequence.isUnlogged()) {
+            out.putByte(WITH_UNLOGGED);
+            out.putBoolean(true);
+        } else {
+            out.putByte(VERSION);
+        }
         out.putVarLong(sequence.oid());
         out.putString(sequence.schema());
         out.putString(sequence.name());
@@ -440,7 +455,8 @@ public final class DescriptorCodec {
     }
 
     public static SequenceDescriptor readSequence(ByteSlice bytes) {
-        ByteReader in = open(bytes);
+        ByteReader in = new ByteReader(bytes);
+        boolean isUnlogged = version(in) >= WITH_UNLOGGED && in.getBoolean();
         return new SequenceDescriptor(
                 in.getVarLong(),
                 in.getString(),
@@ -456,7 +472,8 @@ public final class DescriptorCodec {
                 in.remaining() > 0 ? in.getVarLong() : 1,
                 in.remaining() > 0
                         ? new SequenceDescriptor.Restart(in.getVarLong(), in.getLong())
-                        : null);
+                        : null,
+                isUnlogged);
     }
 
     static ByteReader open(ByteSlice bytes) {
@@ -467,12 +484,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_HINTS) {
+        if (version < 1 || version > WITH_UNLOGGED) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_HINTS);
+                            + WITH_UNLOGGED);
         }
         return version;
     }

@@ -45,6 +45,9 @@ public enum Difference {
     /// The action RESTRICT fails with 23001 instead of 23503.
     RESTRICT_VIOLATION(18),
 
+    /// A partitioned table cannot be unlogged.
+    LOGGED_PARTITIONED_TABLES(18),
+
     /// A `numeric` power with a whole exponent has 16 significant digits, instead of 16 decimal places.
     SIGNIFICANT_POWERS(16, Follows.VALUES),
 

@@ -39,6 +39,9 @@ record PublishedTables(DdlSession session) {
         Map<Long, Member> members = new LinkedHashMap<>();
         for (PublishedTable each : written) {
             for (TableDescriptor table : named(each.table())) {
+                if (table.isUnlogged()) {
+                    throw notPublishable(table, "unlogged table");
+                }
                 session.principal().requireOwner(Securable.of(table));
                 Member member = member(table, each);
                 Member earlier = members.putIfAbsent(table.oid(), member);
@@ -68,23 +71,31 @@ record PublishedTables(DdlSession session) {
                             + "\" does not exist");
         }
         session.principal().requireOnSchema(Right.USAGE, relation.schema());
-        if (!(relation instanceof TableDescriptor table) || !Publication.isPublishable(table)) {
+        if (!(relation instanceof TableDescriptor table) || !isStoredTable(table)) {
             String kind =
                     relation instanceof SystemView
                             ? "system table"
                             : Schema.isTemporary(relation.schema())
                                     ? "temporary table"
                                     : relation.kind();
-            throw new QuorateException(
-                            ErrorCode.INVALID_PARAMETER_VALUE,
-                            "cannot add relation \"" + relation.name() + "\" to publication")
-                    .withDetail("This operation is not supported for " + kind + "s.");
+            throw notPublishable(relation, kind);
         }
         return reference.only() || table.isPartitioned()
                 ? List.of(table)
                 : Hierarchy.tree(table, session.changes().known()).stream()
-                        .filter(Publication::isPublishable)
+                        .filter(PublishedTables::isStoredTable)
                         .toList();
+    }
+
+    private static boolean isStoredTable(TableDescriptor table) {
+        return table.query() == null && !Schema.isTemporary(table.schema());
+    }
+
+    private static QuorateException notPublishable(Relation relation, String kind) {
+        return new QuorateException(
+                        ErrorCode.INVALID_PARAMETER_VALUE,
+                        "cannot add relation \"" + relation.name() + "\" to publication")
+                .withDetail("This operation is not supported for " + kind + "s.");
     }
 
     private Member member(TableDescriptor table, PublishedTable written) {

@@ -105,13 +105,7 @@ public final class ForeignKeys {
             long oid,
             String name) {
         refuseUnsupported(written);
-        boolean isTemporary = Schema.isTemporary(table.schema());
-        if (isTemporary != Schema.isTemporary(referenced.schema())) {
-            String kind = isTemporary ? "temporary" : "permanent";
-            throw new QuorateException(
-                    ErrorCode.INVALID_TABLE_DEFINITION,
-                    "constraints on " + kind + " tables may reference only " + kind + " tables");
-        }
+        requirePersistence(table, referenced);
         List<Integer> columnIds = ids(table, columns);
         List<String> referencedNames =
                 written.referenced().isEmpty()
@@ -141,6 +135,19 @@ public final class ForeignKeys {
         refuseWritesToGenerated(key, table);
         checkTypes(key, table, referenced);
         return key;
+    }
+
+    /// Throws 42P16 unless a table of this persistence may reference the other.
+    public static void requirePersistence(TableDescriptor table, TableDescriptor referenced) {
+        boolean isTemporary = Schema.isTemporary(table.schema());
+        if (isTemporary != Schema.isTemporary(referenced.schema())
+                || (referenced.isUnlogged() && !table.isUnlogged())) {
+            String kind = isTemporary ? "temporary" : table.isUnlogged() ? "unlogged" : "permanent";
+            throw new QuorateException(
+                    ErrorCode.INVALID_TABLE_DEFINITION,
+                    "constraints on %s tables may reference only %s tables"
+                            .formatted(kind, table.isUnlogged() ? "permanent or unlogged" : kind));
+        }
     }
 
     private static void refuseWritesToGenerated(ForeignKeyDescriptor key, TableDescriptor table) {

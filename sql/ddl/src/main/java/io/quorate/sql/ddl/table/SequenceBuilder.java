@@ -126,7 +126,8 @@ public final class SequenceBuilder {
                         old.ownerTable(),
                         old.ownerColumn(),
                         cache,
-                        restart);
+                        restart,
+                        old.isUnlogged());
         requireInBounds("START", start, sequence);
         if (cache < 1) {
             throw invalid("CACHE (" + cache + ") must be greater than zero");

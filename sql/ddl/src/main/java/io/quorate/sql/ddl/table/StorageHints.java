@@ -152,11 +152,6 @@ public final class StorageHints {
             QualifiedName name, AlterAction action, DdlSession session) {
         Schema schema = session.changes().known();
         String namespace = ObjectNames.schemaOf(name);
-        if (action instanceof AlterAction.SetLogged
-                && schema.findSequence(namespace, name.last(), session.searchPath()) != null) {
-            session.notice("01000", "every sequence is logged");
-            return true;
-        }
         TableDescriptor table =
                 schema.findTableOfIndex(namespace, name.last(), session.searchPath());
         if (table == null) {

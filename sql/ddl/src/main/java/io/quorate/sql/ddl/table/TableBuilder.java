@@ -76,6 +76,7 @@ public final class TableBuilder {
     private final List<Constraint.Exclude> exclusions = new ArrayList<>();
     private final List<Name> notNullColumns = new ArrayList<>();
     private int nextColumnId = 1;
+    private boolean isDeclaredUnlogged;
 
     /// The columns of parents that the statement has not defined itself so far.
     private final Set<String> inherited = new HashSet<>();
@@ -410,7 +411,8 @@ public final class TableBuilder {
         SequenceDescriptor sequence =
                 like.copyFor(newIds.getAsLong(), tableOid, numbered.id())
                         .withSchema(schemaName)
-                        .withName(name);
+                        .withName(name)
+                        .withUnlogged(isUnlogged());
         sequences.add(sequence);
         columns.add(
                 numbered.withNotNull(true).withDefault(nextOf(sequence)).withIdentity(identity));
@@ -542,6 +544,7 @@ public final class TableBuilder {
         }
         TableDescriptor table =
                 new TableDraft(tableOid, schemaName, tableName)
+                        .unlogged(isUnlogged())
                         .columns(columns)
                         .primary(primary)
                         .secondary(secondary)
@@ -883,9 +886,7 @@ public final class TableBuilder {
 
     private SequenceDescriptor ownSequence(
             ColumnDescriptor column, SqlType type, List<Constraint.SequenceOption> options) {
-        if (options.stream().anyMatch(Constraint.SequenceOption.Logging.class::isInstance)) {
-            session.notice("01000", "every sequence is logged");
-        }
+
         QualifiedName written = SequenceBuilder.nameOf(options, schemaName);
         String name =
                 written == null
@@ -893,9 +894,28 @@ public final class TableBuilder {
                         : names.take(schemaName, written.last());
         SequenceDescriptor sequence =
                 SequenceBuilder.build(
-                        newIds.getAsLong(), schemaName, name, type, options, tableOid, column.id());
+                                newIds.getAsLong(),
+                                schemaName,
+                                name,
+                                type,
+                                options,
+                                tableOid,
+                                column.id())
+                        .withUnlogged(
+                                UnloggedRelations.ofIdentity(
+                                        options, isUnlogged(), schemaName, session));
         sequences.add(sequence);
         return sequence;
+    }
+
+    /// Makes a new table unlogged, with the sequences of the columns that follow.
+    public void declareUnlogged() {
+        isDeclaredUnlogged = true;
+    }
+
+    private boolean isUnlogged() {
+        TableDescriptor existing = session.changes().known().table(tableOid);
+        return existing == null ? isDeclaredUnlogged : existing.isUnlogged();
     }
 
     private static String nextOf(SequenceDescriptor sequence) {

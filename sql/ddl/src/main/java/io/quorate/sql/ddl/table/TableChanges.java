@@ -151,7 +151,7 @@ public final class TableChanges {
                     new TriggerChanges(session).setState(set, table, false);
             case AlterAction.SetRowSecurity set -> new PolicyChanges(session).set(set, table);
             case AlterAction.SetReplicaIdentity set -> ReplicaIdentities.set(set, table, session);
-            case AlterAction.SetLogged _ -> session.notice("01000", "every table is logged");
+            case AlterAction.SetLogged set -> UnloggedRelations.set(set, table, session);
             case AlterAction.ClusterOn cluster -> StorageHints.accept(cluster, table, session);
             case AlterAction.ColumnHint hint -> StorageHints.accept(hint, table, session);
             case AlterAction.OwnerTo change ->

@@ -6,12 +6,9 @@ import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TableDraft;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.catalog.part.Inheritance;
-import io.quorate.sql.catalog.part.RowSecurity;
-import io.quorate.sql.catalog.part.TablePlacement;
-import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -43,34 +40,10 @@ public record RowFilters(
                 column(columns.size() + 1, "", SqlType.BOOL)
                         .generated(ColumnDescriptor.Generation.HIDDEN, filter));
         TableDescriptor table =
-                new TableDescriptor(
-                        0,
-                        logged.schema(),
-                        logged.name(),
-                        1,
-                        1,
-                        columns,
-                        new IndexDescriptor(0, 1, "", true, true, List.of(), null),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        columns.size() + 1,
-                        0,
-                        null,
-                        null,
-                        null,
-                        0,
-                        Inheritance.NONE,
-                        RowSecurity.NONE,
-                        TablePlacement.NONE,
-                        List.of(),
-                        0,
-                        false,
-                        false,
-                        List.of(),
-                        ComputedData.UNKNOWN,
-                        List.of());
+                new TableDraft(0, logged.schema(), logged.name())
+                        .columns(columns)
+                        .primary(new IndexDescriptor(0, 1, "", true, true, List.of(), null))
+                        .build();
         BindContext names = new BindContext(schema.get(), List.of(), SessionFormat.DEFAULT);
         ComputedColumns computed =
                 new ComputedColumns(planner.computed(table, binder.generatedOf(table, names)));

@@ -173,7 +173,7 @@ public sealed interface Constraint extends Node {
         record Restart(@Nullable String value, int position) implements SequenceOption {}
 
         /// LOGGED or UNLOGGED, as pg_dump writes for identity columns.
-        record Logging(int position) implements SequenceOption {}
+        record Logging(boolean logged, int position) implements SequenceOption {}
 
         /// `SEQUENCE NAME name`, as pg_dump writes for identity columns.
         record SequenceName(QualifiedName name, int position) implements SequenceOption {}

@@ -112,6 +112,7 @@ public final class ClassFamily {
         }
         for (SequenceDescriptor sequence : rows.subjects().sequences()) {
             relation(schema, rows, sequence.oid(), sequence.schema(), sequence.name(), "S")
+                    .set("relpersistence", persistence(sequence.schema(), sequence.isUnlogged()))
                     .set("relnatts", SequenceDescriptor.COLUMNS.size())
                     .set("relreplident", "n");
         }
@@ -132,6 +133,7 @@ public final class ClassFamily {
                         table.schema(),
                         table.name(),
                         table.query() != null ? "m" : parts != null ? "p" : "r")
+                .set("relpersistence", persistence(table.schema(), table.isUnlogged()))
                 .set("reltype", listed.part() == null ? table.oid() : 0)
                 .set("relam", parts == null ? Oids.HEAP : 0)
                 .set("reltuples", (Object) size.rows())
@@ -163,6 +165,7 @@ public final class ClassFamily {
                             table.schema(),
                             index.name(),
                             parts == null ? "i" : "I")
+                    .set("relpersistence", persistence(table.schema(), table.isUnlogged()))
                     .set("relowner", RoleFamily.owner(schema, table.oid()))
                     .set("relam", AccessMethods.oidOf(index))
                     .set("reltuples", (Object) indexSize.rows())
@@ -218,6 +221,10 @@ public final class ClassFamily {
         return options.isEmpty() ? null : SqlArray.of(SqlType.TEXT, options);
     }
 
+    private static String persistence(String schemaName, boolean isUnlogged) {
+        return Schema.isTemporary(schemaName) ? "t" : isUnlogged ? "u" : "p";
+    }
+
     private RowSet.Row relation(
             Schema schema, RowSet rows, long oid, String schemaName, String name, String kind) {
         return rows.row()
@@ -228,7 +235,7 @@ public final class ClassFamily {
                 .set("relacl", RoleFamily.rights(schema, oid, 0))
                 .set("relfilenode", kind.equals("v") ? 0 : oid)
                 .set("reltuples", (Object) (-1f))
-                .set("relpersistence", Schema.isTemporary(schemaName) ? "t" : "p")
+                .set("relpersistence", persistence(schemaName, false))
                 .set("relkind", kind)
                 .set("relispopulated", true);
     }
