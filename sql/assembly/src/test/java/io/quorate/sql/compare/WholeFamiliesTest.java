@@ -34,7 +34,7 @@ class WholeFamiliesTest {
                                         WHEN name ~ '^any.*range' THEN 'int4range'
                                         WHEN name ~ '^any(compatible)?array' THEN 'int[]'
                                         WHEN name = 'anyenum' THEN 'mood'
-                                        WHEN name ~ '^("?any|internal|trigger|[?])' THEN 'int'
+                                        WHEN name ~ '^("?any|internal|trigger|.*_handler)' THEN 'int'
                                         ELSE name END
                 FROM unnest(proargtypes::oid[]) WITH ORDINALITY a (type, n), format_type(type, -1) name ORDER BY n) AS given) g
             """;

@@ -12,14 +12,32 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The types that the oids in a [RoutineDescriptor] stand for. Besides those of columns, they may be `trigger`.
 public final class RoutineTypes {
     /// No value has this type, so it is only known as a routine's result.
-    public static final SqlType TRIGGER =
-            new SqlType(2279, "trigger", TypeKind.VOID, TypeCategory.PSEUDO, false, 4, 0, null, -1);
+    public static final SqlType TRIGGER = pseudo(2279, "trigger", 4);
+
+    /// The types that no value has. The catalogs list them for the signatures of functions.
+    public static final List<SqlType> WITHOUT_VALUES =
+            List.of(
+                    TRIGGER,
+                    pseudo(2281, "internal", 8),
+                    pseudo(269, "table_am_handler", 4),
+                    pseudo(325, "index_am_handler", 4));
 
     private RoutineTypes() {}
+
+    private static SqlType pseudo(int oid, String name, int lengthBytes) {
+        return new SqlType(
+                oid, name, TypeKind.VOID, TypeCategory.PSEUDO, false, lengthBytes, 0, null, -1);
+    }
+
+    /// Returns the type of [#WITHOUT_VALUES] with this oid, or null.
+    public static @Nullable SqlType withoutValues(long oid) {
+        return WITHOUT_VALUES.stream().filter(type -> type.oid() == oid).findFirst().orElse(null);
+    }
 
     /// For a domain its base type. Throws UNDEFINED_OBJECT if the type was dropped.
     public static SqlType of(long oid, Schema schema) {

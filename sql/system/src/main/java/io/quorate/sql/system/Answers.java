@@ -251,7 +251,8 @@ record Answers(CatalogNames names, Definitions definitions) {
         TypeDescriptor element = names.schema().typeOfElements(oid);
         TypeDescriptor made = element == null ? names.schema().typeOrRowType(oid) : element;
         if (made == null) {
-            SqlType builtIn = names.schema().typeByOid(oid);
+            SqlType pseudo = RoutineTypes.withoutValues(oid);
+            SqlType builtIn = pseudo != null ? pseudo : names.schema().typeByOid(oid);
             return builtIn == null
                     ? null
                     : !names.schema().hidesBuiltInType(builtIn, names.searchPath());

@@ -180,7 +180,11 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
         TypeDescriptor element = schema().typeOfElements(oid);
         TypeDescriptor made = element == null ? schema().typeOrRowType(oid) : element;
         if (made == null) {
-            return oid == RoutineTypes.TRIGGER.oid() || Types.byOid((int) oid) != null
+            SqlType pseudo = RoutineTypes.withoutValues(oid);
+            if (pseudo != null) {
+                return pseudo.name();
+            }
+            return Types.byOid((int) oid) != null
                     ? RoutineTypes.format(oid, schema(), searchPath)
                     : null;
         }
@@ -216,8 +220,10 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
                                 parts.size() < 2 ? null : parts.get(parts.size() - 2),
                                 parts.getLast(),
                                 searchPath);
-        if (made == null && !isArray && parts.getLast().equals(RoutineTypes.TRIGGER.name())) {
-            return (long) RoutineTypes.TRIGGER.oid();
+        for (SqlType pseudo : RoutineTypes.WITHOUT_VALUES) {
+            if (made == null && !isArray && parts.getLast().equals(pseudo.name())) {
+                return (long) pseudo.oid();
+            }
         }
         return made == null ? null : (Long) (isArray ? made.arrayOid() : made.oid());
     }

@@ -1,5 +1,6 @@
 package io.quorate.sql.system.pgcatalog;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.bind.routine.RoutineLookup;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.AvailableExtension;
@@ -74,9 +75,11 @@ public final class RoutineNames {
     }
 
     private static String typeName(long oid) {
-        SqlType type =
-                oid == RoutineTypes.TRIGGER.oid() ? RoutineTypes.TRIGGER : Types.byOid((int) oid);
-        return type != null ? type.format() : "internal";
+        SqlType type = Types.byOid((int) oid);
+        return Check.present(
+                        type != null ? type : RoutineTypes.withoutValues(oid),
+                        "pg_type has the type")
+                .format();
     }
 
     @Nullable Routine builtIn(long oid) {
@@ -151,7 +154,8 @@ public final class RoutineNames {
     public @Nullable String result(long oid, Function<SqlType, String> typeNames) {
         Routine routine = functions.byOid((int) oid);
         if (routine == null) {
-            return null;
+            SupportFunction function = support.get(oid);
+            return function == null ? null : typeName(function.result());
         }
         String type = typeNames.apply(routine.resultType());
         return routine instanceof SqlFunction function && function.returnsSet()
@@ -165,8 +169,16 @@ public final class RoutineNames {
     public @Nullable String arguments(
             long oid, boolean withDefaults, Function<SqlType, String> typeNames) {
         Routine routine = functions.byOid((int) oid);
+        if (routine == null) {
+            SupportFunction function = support.get(oid);
+            return function == null
+                    ? null
+                    : function.arguments().stream()
+                            .map(RoutineNames::typeName)
+                            .collect(Collectors.joining(", "));
+        }
         if (!(routine instanceof SqlFunction function)) {
-            return routine == null ? null : arguments(routine, typeNames);
+            return arguments(routine, typeNames);
         }
         List<String> arguments = new ArrayList<>();
         for (Parameter parameter : parameters(function)) {

@@ -47,7 +47,7 @@ public final class TypeFamily {
         for (SqlType type : subjects.among(Types.all(), SqlType::oid)) {
             type(rows, type, types.of(type));
         }
-        type(rows, RoutineTypes.TRIGGER, TypeTable.TRIGGER);
+        RoutineTypes.WITHOUT_VALUES.forEach(type -> type(rows, type, types.of(type)));
         subjects.among(AvailableExtension.typesIn(schema), TypeDescriptor::oid)
                 .forEach(type -> userType(schema, type, rows));
         List<TypeDescriptor> described =

@@ -63,9 +63,6 @@ public final class TypeTable {
         }
     }
 
-    public static final Entry TRIGGER =
-            new Entry(true, "p", "i", "p", 0, 0, new Support(2300, 2301, 0, 0, 0, 0, 0, 0));
-
     /// That of a user's enum.
     static final Entry ENUM =
             new Entry(true, "e", "i", "p", 0, 0, new Support(3506, 3507, 3532, 3533, 0, 0, 0, 0));
