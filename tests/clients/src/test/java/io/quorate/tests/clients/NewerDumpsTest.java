@@ -1,6 +1,7 @@
 package io.quorate.tests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.testing.LongTier;
@@ -188,10 +189,8 @@ class NewerDumpsTest {
             quorate.psql(SHOP, "-f", file);
             assertThat(quorate.psql(SHOP, "-f", CONTENTS)).isEqualTo(original);
 
-            assertThat(quorate.run("pg_dumpall", "--globals-only"))
-                    .contains(
-                            "GRANT dump_made TO dump_admin",
-                            "the dump omits options of a membership");
+            assertThatThrownBy(() -> quorate.run("pg_dumpall", "--globals-only"))
+                    .hasMessageContainingAll("would lose", "GRANT dump_made TO dump_admin WITH");
             assertThat(quorate.run("pg_dump", statistics, "--file=" + file, SHOP)).isEmpty();
             postgres.psql("postgres", "-c", "CREATE DATABASE back" + locale);
             postgres.psql("back", "-f", file);

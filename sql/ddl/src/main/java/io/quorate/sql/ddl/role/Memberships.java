@@ -7,6 +7,7 @@ import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -23,7 +24,7 @@ final class Memberships {
     private Memberships() {}
 
     static void run(RoleStatement.GrantRoles statement, DdlSession session) {
-        Long grantor = grantor(statement.grantor(), session);
+        Long grantor = grantor(statement, session);
         for (Name group : statement.roles()) {
             for (Name member : statement.grantees()) {
                 if (statement.revoke()) {
@@ -35,16 +36,36 @@ final class Memberships {
         }
     }
 
-    /// Null unless GRANTED BY names a role for which the session may act. The statement is then about the grants of all grantors.
-    private static @Nullable Long grantor(@Nullable Name name, DdlSession session) {
-        if (name != null) {
-            long grantor = Roles.resolve(name, session).oid();
-            if (session.principal().hasPrivilegesOf(grantor)) {
-                return grantor;
-            }
+    /// Returns the role of GRANTED BY, or null without that clause. Throws unless the session may act for the role.
+    private static @Nullable Long grantor(RoleStatement.GrantRoles statement, DdlSession session) {
+        if (statement.grantor() == null) {
+            return null;
         }
-        Roles.warnOfOtherGrantor(name, session);
-        return null;
+        RoleDescriptor grantor = Roles.resolve(statement.grantor(), session);
+        if (!session.principal().hasPrivilegesOf(grantor.oid())) {
+            String action =
+                    statement.revoke() ? "revoke privileges granted by" : "grant privileges as";
+            throw Principal.refusal(
+                            "permission denied to %s role \"%s\"".formatted(action, grantor.name()))
+                    .withDetail(
+                            "Only roles with privileges of role \"%s\" may %s this role."
+                                    .formatted(grantor.name(), action));
+        }
+        return grantor.oid();
+    }
+
+    /// Returns the grantor that PostgreSQL 16 and later record without GRANTED BY: the nearest of
+    /// the session's roles that has the admin option, or else the first superuser.
+    private static long impliedGrantor(RoleDescriptor group, DdlSession session) {
+        Schema schema = session.changes().known();
+        Principal actor = session.principal();
+        return RoleDirectory.groups(schema, actor.oid(), false).stream()
+                .filter(oid -> {
+                    RoleDescriptor role = RoleDirectory.find(schema, oid);
+                    return !actor.isSuperuser() && role != null && isAdmin(role, group);
+                })
+                .findFirst()
+                .orElse(RoleDirectory.SUPERUSER);
     }
 
     static void join(Name group, Name member, boolean admin, DdlSession session) {
@@ -60,7 +81,7 @@ final class Memberships {
             Name groupName,
             Name memberName,
             List<Option> options,
-            @Nullable Long grantor,
+            @Nullable Long named,
             DdlSession session) {
         RoleDescriptor group = administered(groupName, session);
         RoleDescriptor member = Roles.changeable(memberName, session);
@@ -75,13 +96,13 @@ final class Memberships {
                     ErrorCode.INVALID_GRANT_OPERATION, relation(group, "is a", member));
         }
         checkPredefined(group, session);
+        boolean isAs18 = session.changes().known().has(Difference.MEMBERSHIP_OPTIONS);
+        Long grantor =
+                named == null && isAs18 ? Long.valueOf(impliedGrantor(group, session)) : named;
         Predicate<Membership> isMeant = grantsOf(group, grantor);
         List<Membership> all = new ArrayList<>(member.memberships());
         if (all.stream().noneMatch(isMeant)) {
-            Boolean inherit =
-                    session.changes().known().has(Difference.MEMBERSHIP_OPTIONS)
-                            ? member.has(Attribute.INHERIT)
-                            : null;
+            Boolean inherit = isAs18 ? member.has(Attribute.INHERIT) : null;
             all.add(
                     new Membership(
                             group.oid(),
@@ -133,7 +154,7 @@ final class Memberships {
             DdlSession session) {
         RoleDescriptor group = administered(groupName, session);
         RoleDescriptor member = Roles.changeable(memberName, session);
-        // A plain GRANT does not record who ran it, so an unknown grantor must not save the
+        // A plain GRANT may not record who ran it, so an unknown grantor must not save the
         // membership.
         Predicate<Membership> isMeant =
                 grantsOf(group, holds(member, grantsOf(group, grantor)) ? grantor : null);
@@ -158,8 +179,9 @@ final class Memberships {
         }
     }
 
-    /// Stores a member after a REVOKE. If it has lost its admin option, the grants in its name remain, as in PostgreSQL 15.
-    /// CASCADE revokes those that have the INHERIT or SET option of later versions, as those versions do.
+    /// Stores a member after a REVOKE. If it has lost its admin option, the grants in its name
+    /// need CASCADE in a database of version 18. In one of 15 they remain, except that CASCADE
+    /// revokes those that have the INHERIT or SET option of later versions.
     private static void revoke(
             RoleDescriptor group,
             RoleDescriptor before,
@@ -174,8 +196,15 @@ final class Memberships {
             return;
         }
         Predicate<Membership> depends = grantsOf(group, after.oid());
+        boolean isAs18 = changes.known().has(Difference.MEMBERSHIP_OPTIONS);
+        if (isAs18 && !cascade && !holders(depends, changes).isEmpty()) {
+            throw new QuorateException(
+                            ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST, "dependent privileges exist")
+                    .withHint("Use CASCADE to revoke them too.");
+        }
         Predicate<Membership> cascades =
-                depends.and(each -> cascade && (each.inherit() != null || !each.maySet()));
+                depends.and(
+                        each -> cascade && (isAs18 || each.inherit() != null || !each.maySet()));
         for (RoleDescriptor holder : holders(cascades, changes)) {
             RoleDescriptor current = RoleDirectory.require(changes.known(), holder.name());
             revoke(group, current, without(current, cascades), true, session);

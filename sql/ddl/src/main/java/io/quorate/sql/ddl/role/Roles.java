@@ -54,7 +54,7 @@ public final class Roles {
                 yield grant.revoke() ? "REVOKE ROLE" : "GRANT ROLE";
             }
             case RoleStatement.GrantRights grant -> {
-                warnOfOtherGrantor(grant.grantor(), session);
+                requireOwnGrant(grant.grantor(), session);
                 new Grants(grant, session).run();
                 yield grant.revoke() ? "REVOKE" : "GRANT";
             }
@@ -288,12 +288,13 @@ public final class Roles {
         }
     }
 
-    static void warnOfOtherGrantor(@Nullable Name grantor, DdlSession session) {
+    private static void requireOwnGrant(@Nullable Name grantor, DdlSession session) {
         Principal current = session.principal();
         if (grantor != null
                 && RoleDirectory.resolve(grantor, current.schema(), current).oid()
                         != current.oid()) {
-            session.warn("0A000", "GRANTED BY has no effect: the current role is the grantor");
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED, "grantor must be current user");
         }
     }
 }

@@ -2,6 +2,8 @@ package io.quorate.sql.system.pgcatalog;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RestorableMemberships;
@@ -53,10 +55,7 @@ public final class RoleFamily {
                         users(context.privileges(), rows, Principal.of(context).isSuperuser()));
         contents.ofSchema(PG_CATALOG, "pg_group", RoleFamily::groups);
         contents.ofSchema(
-                PG_CATALOG,
-                "pg_auth_members",
-                RoleFamily::members,
-                RoleFamily::warnOfUndumpedOptions);
+                PG_CATALOG, "pg_auth_members", RoleFamily::members, RoleFamily::refuseLossyDump);
         contents.ofSchema(PG_CATALOG, "pg_default_acl", RoleFamily::defaultRights);
         contents.ofSchema(PG_CATALOG, "pg_init_privs", RoleFamily::initialRights);
         contents.ofSchema(PG_CATALOG, "pg_shdepend", RoleDependencies::list);
@@ -158,11 +157,12 @@ public final class RoleFamily {
     }
 
     /// `pg_dumpall` does not read INHERIT and SET from a server of version 15, so a restore could widen a membership.
-    private static void warnOfUndumpedOptions(SystemContext context) {
+    private static void refuseLossyDump(SystemContext context) {
         if (!context.application().equals("pg_dumpall")
                 || context.schema().has(Difference.MEMBERSHIP_OPTIONS)) {
             return;
         }
+        List<String> repairs = new ArrayList<>();
         for (RoleDescriptor member : context.schema().roles()) {
             Map<Long, List<Membership>> byGroup =
                     member.memberships().stream()
@@ -181,12 +181,17 @@ public final class RoleFamily {
                                             Identifiers.quote(member.name()),
                                             inherits,
                                             maySet);
-                    context.warnings()
-                            .accept(
-                                    "the dump omits options of a membership; after restoring it, run: "
-                                            + repair);
+                    repairs.add(repair);
                 }
             });
+        }
+        if (!repairs.isEmpty()) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "pg_dumpall would lose the INHERIT and SET options of memberships, since it takes this database for PostgreSQL 15")
+                    .withDetail(String.join(" ", repairs))
+                    .withHint(
+                            "Give pg_dumpall 18 a --database that has POSTGRES_VERSION 18. Or dump with PGAPPNAME=roles, and run these statements after the restore.");
         }
     }
 
