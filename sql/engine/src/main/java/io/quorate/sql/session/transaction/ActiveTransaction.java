@@ -115,6 +115,10 @@ public final class ActiveTransaction {
         return snapshot == Snapshot.STALE || snapshot == Snapshot.AS_OF;
     }
 
+    boolean readsStale() {
+        return snapshot == Snapshot.STALE;
+    }
+
     public long readLagNanos() {
         return readLagNanos;
     }

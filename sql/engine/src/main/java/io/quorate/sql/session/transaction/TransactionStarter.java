@@ -2,6 +2,8 @@ package io.quorate.sql.session.transaction;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.region.api.KeyRange;
@@ -49,6 +51,9 @@ public final class TransactionStarter {
 
     /// Whether the transaction has yet to run a statement.
     private boolean isUnused;
+
+    /// Whether `transaction_mode` was `optimistic` when the transaction began.
+    private boolean beganOptimistic;
 
     /// Begins the transactions of a delegate; null in a client's session.
     private @Nullable Function<TransactionOptions, InternalTransaction> delegated;
@@ -156,6 +161,7 @@ public final class TransactionStarter {
         }
         block.startImplicit();
         active.set(stale.transaction());
+        beganOptimistic = false;
         if (schemas.store().version(stale.transaction()) == bound.version()) {
             guard.fixConfirmed(bound.catalog());
             active.setSnapshot(Snapshot.STALE, stale.lagNanos());
@@ -225,6 +231,7 @@ public final class TransactionStarter {
     InternalTransaction open() {
         active.applyLockTimeout();
         if (active.hasSnapshot()) {
+            checkModes();
             return active.require();
         }
         TransactionOptions options = options(false, active.lockMode());
@@ -234,6 +241,24 @@ public final class TransactionStarter {
         InternalTransaction begun = manager.begin(options);
         begun.acceptSpareStart();
         return allowFollowerReads(adopt(begun));
+    }
+
+    /// Refuses to go on if the settings now promise more than the transaction began with.
+    private void checkModes() {
+        String raised = null;
+        if (beganOptimistic && active.lockMode() != LockMode.OPTIMISTIC) {
+            raised = "transaction_mode";
+        } else if (active.readsStale() && !isStaleAllowed()) {
+            raised = "read_consistency";
+        } else if (active.readsStale() && active.readLagNanos() > stalenessNanosMax()) {
+            raised = "max_staleness";
+        }
+        if (raised != null) {
+            throw new QuorateException(
+                            ErrorCode.ACTIVE_SQL_TRANSACTION,
+                            "\"" + raised + "\" must be set before any query of the transaction")
+                    .withHint("End the transaction, and run the statement in a new one.");
+        }
     }
 
     private InternalTransaction adopt(InternalTransaction begun) {
@@ -254,6 +279,7 @@ public final class TransactionStarter {
 
     private void activate(InternalTransaction begun) {
         active.set(begun);
+        beganOptimistic = active.lockMode() == LockMode.OPTIMISTIC;
         locks.runs(begun);
         if (active.isolation() == Isolation.SERIALIZABLE && !active.isReadOnly()) {
             begun.excludeFromValidation(CATALOG);

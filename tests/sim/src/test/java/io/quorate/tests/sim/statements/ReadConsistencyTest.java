@@ -98,6 +98,25 @@ class ReadConsistencyTest {
     }
 
     @Test
+    void aStaleTransactionStopsReadingOnceFresherDataIsAskedFor() {
+        reader.run("SET read_consistency = stale");
+        writer.run("UPDATE t SET v = 1");
+        for (String change :
+                List.of(
+                        "SET LOCAL read_consistency = leader",
+                        "SELECT set_config('max_staleness', '1ms', true)",
+                        "RESET ALL")) {
+            assertThat(reader.query("BEGIN READ ONLY; SELECT v FROM t WHERE id = 1"))
+                    .isEqualTo("0");
+            reader.run(change);
+            assertThat(reader.query("SELECT v FROM t WHERE id = 1"))
+                    .as(change)
+                    .isEqualTo("ERROR 25001");
+            reader.run("ROLLBACK");
+        }
+    }
+
+    @Test
     void aSnapshotFromBeforeASchemaChangeIsNotUsed() {
         reader.run("SET read_consistency = stale");
         writer.run("ALTER TABLE t ALTER v TYPE text; CREATE TABLE u AS SELECT 7 AS n");
