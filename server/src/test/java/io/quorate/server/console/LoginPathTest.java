@@ -264,7 +264,7 @@ final class LoginPathTest {
                 .contains("requires a valid client certificate");
         assertThat(backupVerdict(certificate)).isEmpty();
         setRules("hostssl all all all cert\nhost replication all all md5");
-        assertThat(backupVerdict(certificate)).isEmpty();
+        assertThat(backupVerdict(certificate)).containsIgnoringCase("password");
         assertThat(backupVerdict(password)).isEmpty();
     }
 

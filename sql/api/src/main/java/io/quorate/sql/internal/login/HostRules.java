@@ -70,7 +70,7 @@ public record HostRules(String text, List<HostRule> rules) {
         if (parse(text).rules().isEmpty() && !text.isBlank()) {
             throw new QuorateException(
                             ErrorCode.INVALID_PARAMETER_VALUE,
-                            "\"" + SETTING + "\" has no rule, so it would admit every login")
+                            "\"" + SETTING + "\" has no rule, so it would admit no login")
                     .withHint(
                             "Only a line feed ends a comment, and \\n stands for one only in E'...'. To remove all rules, run ALTER SYSTEM RESET hba_rules.");
         }

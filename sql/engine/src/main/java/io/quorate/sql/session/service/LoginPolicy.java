@@ -19,7 +19,6 @@ import io.quorate.sql.internal.login.LoginAttempt;
 import io.quorate.sql.internal.login.Proof;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,17 +61,25 @@ public final class LoginPolicy {
         Catalog catalog = schemas.catalog();
         HostRules rules = rulesOf(catalog);
         if (rules.rules().isEmpty()) {
+            // Whoever stored such a text meant to restrict logins. Only its repair is admitted.
+            if (!rules.text().isBlank()
+                    && !(attempt.origin().isLoopback()
+                            && attempt.user().equals(RoleDirectory.SUPERUSER_NAME))) {
+                throw refused("\"hba_rules\" is set but has no rule, so it admits no login")
+                        .withHint(
+                                "On a node's machine, log in as quorate over loopback, and correct or reset it with ALTER SYSTEM.");
+            }
             return isInsecure || attempt.origin().isLoopback()
                     ? Proof.of(logins.verifier(attempt.user()))
                     : new Proof.Password(logins.requiredVerifier(attempt.user()));
         }
         Predicate<String> isMemberOf =
                 membershipsOf(attempt.user(), catalog.schema(Catalog.SHARED));
-        HostRule rule = rules.find(attempt, isMemberOf);
         HostRule forBackup = attempt.isBackup() ? rules.findForBackup(attempt, isMemberOf) : null;
         if (forBackup != null) {
-            return proofForBackup(forBackup, rule, attempt);
+            return proofForBackup(forBackup, attempt);
         }
+        HostRule rule = rules.find(attempt, isMemberOf);
         if (rule == null) {
             throw refused("no pg_hba.conf entry for " + describe(attempt))
                     .withHint("The cluster setting hba_rules holds the rules.");
@@ -129,23 +136,14 @@ public final class LoginPolicy {
         return rules;
     }
 
-    /// Applies a rule for `replication`. Release 0.6.0 judged a backup by its database alone, so a
-    /// certificate that suffices there still stands in for the password.
-    ///
-    /// @param ofDatabase the rule that matches the database; null if none does
-    private Proof proofForBackup(
-            HostRule rule, @Nullable HostRule ofDatabase, LoginAttempt attempt) {
+    /// Applies a rule for `replication`.
+    private Proof proofForBackup(HostRule rule, LoginAttempt attempt) {
         if (rule.method() == Method.REJECT) {
             throw refused("pg_hba.conf rejects replication connection for " + describe(attempt))
                     .withHint(
                             "The rules for \"replication\" in hba_rules apply to backups and restores.");
         }
-        boolean isCertified =
-                ofDatabase != null
-                        && ofDatabase.method() == Method.CERT
-                        && attempt.origin().certificate() instanceof Certificate.OfClient client
-                        && client.commonName().equals(attempt.user());
-        return isCertified ? new Proof.Certificate() : proofUnder(rule, attempt);
+        return proofUnder(rule, attempt);
     }
 
     private Proof proofUnder(HostRule rule, LoginAttempt attempt) {
