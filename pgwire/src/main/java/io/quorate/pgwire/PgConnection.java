@@ -13,7 +13,6 @@ import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
-import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.internal.LoginLog;
@@ -271,7 +270,18 @@ final class PgConnection implements Client {
             throw new QuorateException(ErrorCode.CANNOT_CONNECT_NOW, "the node is draining");
         }
 
-        Map<String, String> settings = new LinkedHashMap<>();
+        String replication = startup.parameters().getOrDefault("replication", "off");
+        if (!replication.matches("database|(?i)off|false|no|0")) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "a connection with replication=" + replication + " is not supported")
+                    .withHint(
+                            "Use replication=database for logical replication, or quorate backup.");
+        }
+
+        // As in PostgreSQL, a parameter of its own overrides the same setting in the options.
+        Map<String, String> settings =
+                new LinkedHashMap<>(StartupOptions.parse(startup.parameters().get("options")));
         startup.parameters()
                 .forEach((name, value) -> {
                     if (!NOT_SETTINGS.contains(name) && !name.startsWith("_pq_.")) {
@@ -283,7 +293,6 @@ final class PgConnection implements Client {
         if (startup.minor() > 0 || !unknown.isEmpty()) {
             reply.negotiateProtocol(unknown);
         }
-        settings.putAll(StartupOptions.parse(startup.parameters().get("options")));
         if (!authentication.run(
                 settings.containsKey(BackupWire.SETTING) ? login.asBackup() : login, reply)) {
             return null;
@@ -298,12 +307,6 @@ final class PgConnection implements Client {
     private Map<String, String> greet(FrontendMessage.Startup startup, Session session) {
         reply.authenticationOk();
         session.takeNotices().forEach(reply::notice);
-        if (!startup.parameters()
-                .getOrDefault("replication", "off")
-                .matches("database|(?i)off|false|no|0")) {
-            reply.notice(
-                    new Notice("WARNING", "0A000", "\"replication\" has no effect", null, null));
-        }
         Map<String, String> reported = new TreeMap<>(session.reportedSettings());
         reported.forEach(reply::parameterStatus);
         reply.backendKeyData(session.processId(), cancelKey);

@@ -61,7 +61,8 @@ final class TestContext implements CallContext, CatalogLookup {
                         format.transactionMicros(),
                         format.names(),
                         format.positions(),
-                        false);
+                        false,
+                        format.currencySymbol());
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -79,8 +80,8 @@ public final class PlFunction {
     }
 
     private static Variables.Precedence precedenceOf(BodyRunner runner) {
-        return switch (Objects.requireNonNullElse(
-                runner.setting("plpgsql.variable_conflict"), "")) {
+        return switch (Objects.requireNonNullElse(runner.setting("plpgsql.variable_conflict"), "")
+                .toLowerCase(Locale.ROOT)) {
             case "use_variable" -> Variables.Precedence.VARIABLE;
             case "use_column" -> Variables.Precedence.COLUMN;
             default -> Variables.Precedence.NEITHER;

@@ -59,17 +59,17 @@ public final class NumberWriter {
     }
 
     /// The empty text for an empty pattern.
-    public static String ofNumeric(Numeric value, String text) {
-        return ofNumeric(value, text, false);
+    public static String ofNumeric(Numeric value, String text, char currency) {
+        return ofNumeric(value, text, currency, false);
     }
 
-    public static String ofInt4(long value, String text) {
-        return ofNumeric(Numeric.of(value), text, true);
+    public static String ofInt4(long value, String text, char currency) {
+        return ofNumeric(Numeric.of(value), text, currency, true);
     }
 
     /// @param exact whether `EEEE` rounds before it looks for the exponent; PostgreSQL's numeric does
     ///     not: 99.99 is ` 10.0e+01`
-    private static String ofNumeric(Numeric value, String text, boolean exact) {
+    private static String ofNumeric(Numeric value, String text, char currency, boolean exact) {
         NumberPattern pattern = NumberPattern.parse(text);
         if (pattern.has(Mark.ROMAN)) {
             if (!value.isFinite()) {
@@ -95,11 +95,11 @@ public final class NumberWriter {
                         negative ? digits.substring(1) : digits,
                         negative,
                         pattern.fraction())
-                .write();
+                .write(currency);
     }
 
     /// @param digitsMax the decimal digits that the type holds for sure
-    public static String ofFloat(double value, int digitsMax, String text) {
+    public static String ofFloat(double value, int digitsMax, String text, char currency) {
         NumberPattern pattern = NumberPattern.parse(text);
         boolean finite = Double.isFinite(value);
         if (pattern.has(Mark.ROMAN)) {
@@ -114,7 +114,7 @@ public final class NumberWriter {
         double size = Math.abs(value * Math.pow(10, pattern.shift()));
         String whole = digits(size, 0);
         int scale = Math.max(0, Math.min(pattern.fraction(), digitsMax - whole.length()));
-        return new NumberWriter(pattern, digits(size, scale), negative, scale).write();
+        return new NumberWriter(pattern, digits(size, scale), negative, scale).write(currency);
     }
 
     /// Zero has a sign, too.
@@ -181,7 +181,7 @@ public final class NumberWriter {
         return Math.min(fraction.length(), Math.max(relevant, asked));
     }
 
-    private String write() {
+    private String write(char currency) {
         for (Element element : pattern.elements()) {
             Mark mark = element.mark();
             if (ended) {
@@ -201,7 +201,7 @@ public final class NumberWriter {
                         blank();
                     }
                 }
-                case CURRENCY -> out.append(' ');
+                case CURRENCY -> out.append(currency);
                 case ORDINAL -> ordinal(element.written());
                 case MINUS -> ownSign(negative ? '-' : ' ');
                 case PLUS -> ownSign(negative ? ' ' : '+');

@@ -18,6 +18,7 @@ import java.time.ZoneId;
 /// @param names what the `reg…` types are called
 /// @param positions how the `tid` of a row is shown
 /// @param prefersOwnAbbreviations whether an abbreviation in input first means a clock of `zone`
+/// @param currencySymbol that of `lc_monetary`, for the `L` of `to_char`; a blank in the locale `C`
 public record SessionFormat(
         Zone zone,
         DateStyle dateStyle,
@@ -28,7 +29,8 @@ public record SessionFormat(
         long transactionMicros,
         ObjectNames names,
         RowPositions positions,
-        boolean prefersOwnAbbreviations) {
+        boolean prefersOwnAbbreviations,
+        char currencySymbol) {
     public SessionFormat(
             Zone zone,
             DateStyle dateStyle,
@@ -48,7 +50,8 @@ public record SessionFormat(
                 transactionMicros,
                 names,
                 RowPositions.NONE,
-                false);
+                false,
+                ' ');
     }
 
     public enum DateStyle {
@@ -96,7 +99,8 @@ public record SessionFormat(
                 transactionMicros,
                 names,
                 positions,
-                prefersOwnAbbreviations);
+                prefersOwnAbbreviations,
+                currencySymbol);
     }
 
     public SessionFormat withTransactionMicros(long micros) {
@@ -110,7 +114,8 @@ public record SessionFormat(
                 micros,
                 names,
                 positions,
-                prefersOwnAbbreviations);
+                prefersOwnAbbreviations,
+                currencySymbol);
     }
 
     public SessionFormat withNames(ObjectNames newNames) {
@@ -124,7 +129,8 @@ public record SessionFormat(
                 transactionMicros,
                 newNames,
                 positions,
-                prefersOwnAbbreviations);
+                prefersOwnAbbreviations,
+                currencySymbol);
     }
 
     public SessionFormat withPositions(RowPositions newPositions) {
@@ -138,7 +144,8 @@ public record SessionFormat(
                 transactionMicros,
                 names,
                 newPositions,
-                prefersOwnAbbreviations);
+                prefersOwnAbbreviations,
+                currencySymbol);
     }
 
     public SessionFormat preferringOwnAbbreviations() {
@@ -152,6 +159,7 @@ public record SessionFormat(
                 transactionMicros,
                 names,
                 positions,
-                true);
+                true,
+                currencySymbol);
     }
 }

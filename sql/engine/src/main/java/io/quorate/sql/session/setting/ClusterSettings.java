@@ -10,7 +10,6 @@ import io.quorate.sql.internal.login.HostRules;
 import io.quorate.txn.internal.AgeLimit;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +59,7 @@ public final class ClusterSettings {
     ///
     /// @param name in lower case
     /// @param value null for the default
-    public static @Nullable String accept(
-            String name, @Nullable String value, Consumer<String> warnings) {
+    public static @Nullable String accept(String name, @Nullable String value) {
         SettingDefinition definition = ALL.get(name);
         if (definition == null) {
             throw new QuorateException(
@@ -75,9 +73,7 @@ public final class ClusterSettings {
                 ? null
                 : definition
                         .rule()
-                        .accept(
-                                new ValueRule.Input(
-                                        name, value, definition.defaultValue(), warnings));
+                        .accept(new ValueRule.Input(name, value, definition.defaultValue()));
     }
 
     /// The value for the sessions of a database; null for the default. Only the placement rule can be set for one database.

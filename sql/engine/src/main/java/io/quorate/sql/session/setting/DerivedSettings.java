@@ -49,7 +49,8 @@ public final class DerivedSettings {
                     "datestyle",
                     "intervalstyle",
                     "extra_float_digits",
-                    "bytea_output");
+                    "bytea_output",
+                    "lc_monetary");
 
     private final Settings settings;
     private final BiFunction<Schema, List<String>, ObjectNames> names;
@@ -192,6 +193,7 @@ public final class DerivedSettings {
                 0,
                 ObjectNames.NONE,
                 positions,
-                false);
+                false,
+                require("lc_monetary").startsWith("en_US") ? '$' : ' ');
     }
 }

@@ -85,7 +85,7 @@ record NumberRule(boolean isInteger, String unit, double min, double max) implem
         if (isInteger && unit.isEmpty()) {
             return accepted;
         }
-        double number = exact(new Input("", accepted, accepted, _ -> {}));
+        double number = exact(new Input("", accepted, accepted));
         // A fixed value may be a fraction of the unit, and 0 would mean "off".
         return listed(isInteger && number > 0 ? Math.max(1, Math.rint(number)) : number);
     }
@@ -108,7 +108,7 @@ record NumberRule(boolean isInteger, String unit, double min, double max) implem
 
     /// The amount, in this rule's unit, of a value that [#accept] returned.
     long amount(String accepted) {
-        return accepted.equals("0") ? 0 : (long) parse(new Input("", accepted, accepted, _ -> {}));
+        return accepted.equals("0") ? 0 : (long) parse(new Input("", accepted, accepted));
     }
 
     private double parse(Input input) {

@@ -4,7 +4,6 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
-import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,15 +11,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /// The value of `search_path`: a comma-separated list of identifiers.
-public final class SearchPath {
+final class SearchPath {
     private SearchPath() {}
-
-    /// Writes one argument of SET as it appears in the list. An argument that is already in list syntax,
-    /// such as `'a, b'`, is kept, unless a schema has that very name.
-    public static String element(String argument, Schema schema) {
-        boolean isList = argument.contains(",") || argument.startsWith("\"");
-        return isList && !schema.hasNamespace(argument) ? argument : Identifiers.quote(argument);
-    }
 
     /// The listed schemas that exist and that the role may use, each once. The temporary schema comes first unless it is listed.
     ///
@@ -28,7 +20,7 @@ public final class SearchPath {
     /// @param hasTemporary false to leave the temporary schema out
     static List<String> resolve(String value, Principal role, Schema schema, boolean hasTemporary) {
         String user = RoleDirectory.name(role.schema(), role.oid());
-        List<String> names = split(value).stream().map(each -> nameOf(each, schema)).toList();
+        List<String> names = split(value).stream().map(SearchPath::nameOf).toList();
         Set<String> path = new LinkedHashSet<>();
         String temporary = hasTemporary ? schema.temporaryNamespace() : null;
         if (temporary != null && !names.contains(Schema.TEMPORARY)) {
@@ -62,11 +54,11 @@ public final class SearchPath {
         return elements;
     }
 
-    /// An unquoted name is folded to lower case, unless a schema has exactly that spelling.
-    private static String nameOf(String element, Schema schema) {
+    /// An unquoted name is folded to lower case.
+    private static String nameOf(String element) {
         if (element.length() > 1 && element.startsWith("\"") && element.endsWith("\"")) {
             return element.substring(1, element.length() - 1).replace("\"\"", "\"");
         }
-        return schema.hasNamespace(element) ? element : element.toLowerCase(Locale.ROOT);
+        return element.toLowerCase(Locale.ROOT);
     }
 }

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The definitions of all built-in settings.
 final class SettingCatalog {
@@ -64,9 +65,12 @@ final class SettingCatalog {
     private static final ValueRule ANY_MILLIS = MILLIS.checkedBy(TIMEOUT);
 
     private static final NumberRule PROCESSES = NumberRule.count(0, PROCESSES_MAX);
-    private static final NumberRule FLOAT_DIGITS = NumberRule.count(-15, 3);
     private static final ValueRule ISOLATION =
             oneOf("serializable", "repeatable read", "read committed", "read uncommitted");
+    private static final ValueRule LISTED_LEVELS =
+            oneOf(
+                    "debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning",
+                    "error");
     private static final ValueRule COMMIT_LEVELS =
             oneOf("local", "remote_write", "remote_apply", "on", "off");
 
@@ -80,19 +84,33 @@ final class SettingCatalog {
                     .map(row -> fromTable(row, Effect.READ_ONLY))
                     .collect(Collectors.toUnmodifiableMap(SettingDefinition::name, each -> each));
 
+    /// The settings of PL/pgSQL that change what a body does. A session keeps them as custom ones.
+    static final Map<String, SettingDefinition> OF_PLPGSQL =
+            Stream.of(
+                            new SettingDefinition(
+                                    "plpgsql.check_asserts", "on", Effect.APPLIED, bool()),
+                            new SettingDefinition(
+                                    "plpgsql.extra_errors",
+                                    "none",
+                                    Effect.APPLIED,
+                                    TEXT.only("none")),
+                            new SettingDefinition(
+                                    "plpgsql.variable_conflict",
+                                    "error",
+                                    Effect.APPLIED,
+                                    oneOf("error", "use_variable", "use_column")))
+                    .collect(Collectors.toUnmodifiableMap(SettingDefinition::name, each -> each));
+
     private final Map<String, SettingDefinition> definitions = new TreeMap<>();
 
     private SettingCatalog() {
         applied("application_name", "", TEXT);
-        applied("bytea_output", "hex", oneOf("escape", "hex").orWarn());
+        applied("bytea_output", "hex", oneOf("escape", "hex"));
         applied("client_encoding", "UTF8", SettingCatalog::encoding);
         applied(
                 "client_min_messages",
                 "notice",
-                oneOf(
-                                "debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice",
-                                "warning", "error")
-                        .checkedBy(new ValueRule.Words(MESSAGE_LEVELS).orWarn()));
+                LISTED_LEVELS.checkedBy(SettingCatalog::messageLevel));
         applied(
                 "DateStyle",
                 "ISO, MDY",
@@ -111,7 +129,7 @@ final class SettingCatalog {
         applied("enable_mergejoin", "on", bool());
         applied("enable_seqscan", "on", bool());
         applied("enable_tidscan", "on", bool());
-        applied("extra_float_digits", "1", FLOAT_DIGITS.checkedBy(SettingCatalog::floatDigits));
+        applied("extra_float_digits", "1", NumberRule.count(-15, 3));
         applied("idle_in_transaction_session_timeout", "0", ANY_MILLIS);
         applied("idle_session_timeout", "0", ANY_MILLIS);
         applied(
@@ -184,14 +202,17 @@ final class SettingCatalog {
 
         applied("check_function_bodies", "on", bool());
 
-        alwaysDefault("lc_messages", "C", TEXT);
-        alwaysDefault("lc_monetary", "C", SettingCatalog::locale);
-        alwaysDefault("lc_numeric", "C", SettingCatalog::locale);
-        alwaysDefault("lc_time", "C", SettingCatalog::locale);
+        // Messages are in English, as in a PostgreSQL without translations.
+        applied("lc_messages", "C", TEXT);
+        applied("lc_monetary", "C", SettingCatalog::locale);
+        // The accepted locales all have the same separators, and the same names of days and months.
+        applied("lc_numeric", "C", SettingCatalog::locale);
+        applied("lc_time", "C", SettingCatalog::locale);
         applied("row_security", "on", bool());
 
-        alwaysDefault("xmlbinary", "base64", oneOf("base64", "hex"));
-        alwaysDefault("xmloption", "content", oneOf("content", "document"));
+        // Only the XML functions would read it, and those are refused.
+        applied("xmlbinary", "base64", oneOf("base64", "hex"));
+        singleValue("xmloption", "content", oneOf("content", "document"));
 
         // The unit of relpages and of some settings.
         constant("block_size", 8192);
@@ -235,10 +256,6 @@ final class SettingCatalog {
 
     private void singleValue(String name, String value, ValueRule rule) {
         applied(name, value, rule.only(value));
-    }
-
-    private void alwaysDefault(String name, String value, ValueRule rule) {
-        add(new SettingDefinition(name, value, Effect.ALWAYS_DEFAULT, rule));
     }
 
     private void readOnly(String name, String value, ValueRule rule) {
@@ -287,10 +304,11 @@ final class SettingCatalog {
         };
     }
 
-    /// Text that is not a number is an error; a number out of range is only a warning.
-    private static String floatDigits(Input input) {
-        new NumberRule(true, "", -Double.MAX_VALUE, Double.MAX_VALUE).accept(input);
-        return FLOAT_DIGITS.orWarn().accept(input);
+    /// Accepts `debug` and `info` too, which PostgreSQL does not list.
+    private static String messageLevel(Input input) {
+        return MESSAGE_LEVELS.contains(input.folded())
+                ? input.folded()
+                : LISTED_LEVELS.accept(input);
     }
 
     private static String relationKinds(Input input) {

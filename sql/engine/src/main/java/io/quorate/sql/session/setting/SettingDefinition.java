@@ -8,21 +8,13 @@ record SettingDefinition(String name, String defaultValue, Effect effect, ValueR
     enum Effect {
         APPLIED,
 
-        /// The server behaves as the default value says. Any other value raises a notice.
-        ALWAYS_DEFAULT,
-
         /// Tunes a mechanism that only PostgreSQL has. Every value raises a notice.
         NONE,
 
         READ_ONLY
     }
 
-    boolean ignores(String value) {
-        return effect == Effect.NONE
-                || (effect == Effect.ALWAYS_DEFAULT && !value.equals(defaultValue));
-    }
-
     String description() {
-        return effect == Effect.NONE || effect == Effect.ALWAYS_DEFAULT ? "Has no effect." : "";
+        return effect == Effect.NONE ? "Has no effect." : "";
     }
 }

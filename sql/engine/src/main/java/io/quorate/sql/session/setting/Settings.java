@@ -62,7 +62,8 @@ public final class Settings {
     /// Tells a delegate that the gateway's session is seeded.
     private static final String IS_SEEDED = "quorate.is_seeded";
 
-    /// Settings that concern the connection or its waits. A delegate has values of its own.
+    /// Settings that concern the connection or its waits. A delegate has values of its own. It
+    /// would refuse a stored `xmloption` of `document`.
     private static final Set<String> OF_GATEWAY =
             Set.of(
                     "application_name",
@@ -70,6 +71,7 @@ public final class Settings {
                     "idle_session_timeout",
                     "statement_timeout",
                     "transaction_timeout",
+                    "xmloption",
                     REPLICATION_ROLE,
                     SYNCHRONOUS_COMMIT,
                     SessionRoles.ROLE,
@@ -324,20 +326,35 @@ public final class Settings {
         change(name, value);
     }
 
-    /// Applies a stored default or a start-up parameter. RESET returns to its value.
+    /// Applies a stored default. As in PostgreSQL, one that is no longer valid must not keep its
+    /// role from logging in, so it is skipped with a warning.
+    void startStored(String name, String value, SettingSource source) {
+        try {
+            start(name, value, source);
+        } catch (QuorateException invalid) {
+            warn(invalid.code(), "a stored default is skipped: " + invalid.message());
+        }
+    }
+
+    /// Applies a start-up parameter or a stored default. RESET returns to its value.
     public void start(String name, String value, SettingSource source) {
+        if (skipsLogSetting(name, value)) {
+            return;
+        }
         SettingDefinition definition = define(name);
         if (definition.effect() == Effect.READ_ONLY) {
-            warn(ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
-            return;
+            throw cannotChange(definition);
         }
         String key = key(name);
         String accepted = accept(definition, value);
         if (TRANSACTION_MODES.contains(key)) {
-            warn(
-                    ErrorCode.NO_ACTIVE_SQL_TRANSACTION,
-                    "\"%s\" has no effect at start-up; use \"default_%s\"".formatted(key, key));
-            return;
+            if (accepted.equals(require(key))) {
+                return;
+            }
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "parameter \"" + key + "\" cannot be set at start-up")
+                    .withHint("Set default_" + key + " instead.");
         }
         startValues.put(key, accepted);
         startSources.put(key, source);
@@ -377,7 +394,7 @@ public final class Settings {
             return false;
         }
         if (value != null) {
-            rule.accept(new ValueRule.Input(name, value, require(name), _ -> {}));
+            rule.accept(new ValueRule.Input(name, value, require(name)));
             send(
                     new Notice(
                             "NOTICE",
@@ -413,8 +430,7 @@ public final class Settings {
     public String checkDefault(String name, String value) {
         SettingDefinition definition = defineForStatement(name);
         if (definition.effect() == Effect.READ_ONLY || TRANSACTION_MODES.contains(key(name))) {
-            throw new QuorateException(
-                    ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
+            throw cannotChange(definition);
         }
         authorize(name, value);
         return accept(definition, value);
@@ -482,21 +498,14 @@ public final class Settings {
         }
         if (key(name).equals(SEED)) {
             if (value != null) {
-                random.seed(
-                        Double.parseDouble(
-                                SEEDS.accept(new ValueRule.Input(SEED, value, "", _ -> {}))));
+                random.seed(Double.parseDouble(SEEDS.accept(new ValueRule.Input(SEED, value, ""))));
                 forDelegate = null;
             }
             return;
         }
         SettingDefinition definition = defineForStatement(name);
         if (definition.effect() == Effect.READ_ONLY) {
-            if (value != null) {
-                throw new QuorateException(
-                        ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
-            }
-            warn(ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
-            return;
+            throw cannotChange(definition);
         }
         String key = key(name);
         if (value != null) {
@@ -764,7 +773,9 @@ public final class Settings {
     /// As [#define], with the checks of extensions. A login has none: a stored default may be older than the extension.
     private SettingDefinition defineForStatement(String name) {
         SettingDefinition plain = define(name);
-        return Objects.requireNonNullElse(extensionDefinition(key(name)), plain);
+        return Objects.requireNonNullElse(
+                extensionDefinition(key(name)),
+                SettingCatalog.OF_PLPGSQL.getOrDefault(key(name), plain));
     }
 
     private SettingDefinition define(String name) {
@@ -792,10 +803,8 @@ public final class Settings {
 
     private String accept(SettingDefinition definition, String value) {
         String name = definition.name();
-        Consumer<String> warnings = message -> warn(ErrorCode.INVALID_PARAMETER_VALUE, message);
-        String accepted =
-                definition.rule().accept(new ValueRule.Input(name, value, require(name), warnings));
-        if (definition.ignores(accepted)) {
+        String accepted = definition.rule().accept(new ValueRule.Input(name, value, require(name)));
+        if (definition.effect() == Effect.NONE) {
             send(new Notice("NOTICE", "01000", "\"" + name + "\" has no effect", null, null));
         }
         return accepted;
@@ -817,7 +826,11 @@ public final class Settings {
                     code, "transaction read-write mode must be set before any query");
         }
         if (List.of("transaction_mode", "read_consistency", "max_staleness").contains(key)) {
-            warn(code, "\"" + key + "\" has no effect on a transaction that has run a query");
+            warn(
+                    code,
+                    "\""
+                            + key
+                            + "\" applies from the next transaction on, since this one has run a query");
         }
     }
 
@@ -868,8 +881,10 @@ public final class Settings {
         send(new Notice("WARNING", code.sqlState(), message, null, null));
     }
 
-    private static String cannotChange(SettingDefinition definition) {
-        return "parameter \"" + definition.name() + "\" cannot be changed";
+    private static QuorateException cannotChange(SettingDefinition definition) {
+        return new QuorateException(
+                ErrorCode.CANT_CHANGE_RUNTIME_PARAM,
+                "parameter \"" + definition.name() + "\" cannot be changed");
     }
 
     private static QuorateException unknown(String name) {

@@ -21,7 +21,7 @@ public final class StoredSettings {
     /// The settings on which the results of expressions depend. An application's own have a dot.
     private static final Pattern OF_EXPRESSIONS =
             Pattern.compile(
-                    "(?i)TimeZone|DateStyle|IntervalStyle|bytea_output|default_text_search_config|search_path|.*\\..*");
+                    "(?i)TimeZone|DateStyle|IntervalStyle|bytea_output|lc_monetary|default_text_search_config|search_path|.*\\..*");
 
     private static final String STATEMENT_OF_SYSTEM =
             ClusterDefaults.SYSTEM.keyOf(LogSettings.STATEMENT);
@@ -72,7 +72,7 @@ public final class StoredSettings {
         levels().forEach((source, values) ->
                 values.forEach((name, value) -> {
                     if (source != SettingSource.SYSTEM && !ClusterSettings.contains(name)) {
-                        settings.start(name, value, source);
+                        settings.startStored(name, value, source);
                     }
                 }));
         follow(settings);

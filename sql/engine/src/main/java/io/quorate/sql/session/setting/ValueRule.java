@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.SystemView.SettingType;
 import io.quorate.sql.internal.login.HostRules;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Validates a setting's new value and puts it into the form that SHOW prints.
@@ -79,8 +78,7 @@ interface ValueRule {
     }
 
     /// @param current the value that is being replaced
-    /// @param warnings receives the problems that do not fail the statement
-    record Input(String name, String value, String current, Consumer<String> warnings) {
+    record Input(String name, String value, String current) {
         String folded() {
             return value.toLowerCase(Locale.ROOT);
         }
@@ -122,23 +120,12 @@ interface ValueRule {
         return checkedBy(input -> {
             if (!accept(input).equalsIgnoreCase(supported)) {
                 throw new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "parameter \"%s\" set to \"%s\" is not supported"
-                                .formatted(input.name(), input.value()));
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "parameter \"%s\" set to \"%s\" is not supported"
+                                        .formatted(input.name(), input.value()))
+                        .withHint("The only supported value is \"" + supported + "\".");
             }
             return supported;
-        });
-    }
-
-    /// Ignores an invalid value with a warning, for settings where existing programs may rely on success.
-    default ValueRule orWarn() {
-        return checkedBy(input -> {
-            try {
-                return accept(input);
-            } catch (QuorateException invalid) {
-                input.warnings().accept(invalid.message() + "; the value is ignored");
-                return input.current();
-            }
         });
     }
 

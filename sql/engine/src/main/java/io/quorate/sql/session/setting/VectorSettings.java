@@ -2,6 +2,7 @@ package io.quorate.sql.session.setting;
 
 import static io.quorate.sql.session.setting.ValueRule.oneOf;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +39,14 @@ final class VectorSettings {
         if (kept == null || kept.isEmpty()) {
             return definition.defaultValue();
         }
-        return definition
-                .rule()
-                .orWarn()
-                .accept(
-                        new ValueRule.Input(
-                                definition.name(), kept, definition.defaultValue(), _ -> {}));
+        try {
+            return definition
+                    .rule()
+                    .accept(
+                            new ValueRule.Input(
+                                    definition.name(), kept, definition.defaultValue()));
+        } catch (QuorateException _) {
+            return definition.defaultValue();
+        }
     }
 }

@@ -17,12 +17,10 @@ import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.setting.LogSettings;
-import io.quorate.sql.session.setting.SearchPath;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
-import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
@@ -35,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// SET, RESET, SHOW, and the transaction modes of BEGIN and SET TRANSACTION.
@@ -43,14 +42,12 @@ final class SettingStatements {
     private final ClusterMeta meta;
     private final Settings settings;
     private final ActiveTransaction active;
-    private final VisibleSchema visibleSchema;
 
     SettingStatements(SessionScope session, ClusterMeta meta) {
         this.meta = meta;
         this.session = session;
         settings = session.settings();
         active = session.transactions().active();
-        visibleSchema = session.transactions().visibleSchema();
     }
 
     String set(SessionStatement.Set set) {
@@ -93,12 +90,8 @@ final class SettingStatements {
             settings.authorizeReset(name);
         }
         Map<String, String> changed = new LinkedHashMap<>(defaults);
-        changed.compute(name, (_, _) -> acceptInCluster(name, value));
+        changed.compute(name, (_, _) -> ClusterSettings.accept(name, value));
         return changed;
-    }
-
-    private @Nullable String acceptInCluster(String name, @Nullable String value) {
-        return ClusterSettings.accept(name, value, message -> session.warn("22023", message));
     }
 
     private String acceptPlacement(String name, String value) {
@@ -144,7 +137,7 @@ final class SettingStatements {
                 value = acceptPlacement(name, value);
             }
             if (ClusterSettings.contains(name) || !settings.takesDefault(name)) {
-                changed.put(name, acceptInCluster(name, value));
+                changed.put(name, ClusterSettings.accept(name, value));
             } else if (!settings.onlyTunes(name)) {
                 changed.put(
                         ClusterDefaults.SYSTEM.keyOf(settings.displayName(name)),
@@ -167,20 +160,15 @@ final class SettingStatements {
 
     /// Null for DEFAULT.
     private @Nullable String valueOf(SessionStatement.Set set) {
-        String name = set.name().toLowerCase(Locale.ROOT);
+        UnaryOperator<String> written =
+                set.name().equalsIgnoreCase("search_path") ? Identifiers::quote : text -> text;
         List<String> parts = new ArrayList<>();
         for (SessionStatement.SettingValue value : set.values()) {
             parts.add(
                     switch (value) {
-                        case SessionStatement.SettingValue.Text text ->
-                                name.equals("search_path")
-                                        ? SearchPath.element(
-                                                text.text(), visibleSchema.newestSchema())
-                                        : text.text();
+                        case SessionStatement.SettingValue.Text text -> written.apply(text.text());
                         case SessionStatement.SettingValue.QuotedName quoted ->
-                                name.equals("search_path")
-                                        ? Identifiers.quote(quoted.name())
-                                        : quoted.name();
+                                written.apply(quoted.name());
                         case SessionStatement.SettingValue.Number number -> number.text();
                         case SessionStatement.SettingValue.Interval interval -> hoursOf(interval);
                     });

@@ -111,7 +111,7 @@ public final class SystemFunctions {
                 "show_config_by_name_missing_ok",
                 (c, a) -> {
                     String name = textAt(a, 0).toLowerCase(Locale.ROOT);
-                    String value = booleanAt(a, 1) ? settingIfReadable(c, name) : c.setting(name);
+                    String value = c.setting(name);
                     if (value == null && !booleanAt(a, 1)) {
                         throw unknownSetting(textAt(a, 0));
                     }
@@ -129,18 +129,6 @@ public final class SystemFunctions {
                     c.changeSetting(name, value, a[2] != null && booleanAt(a, 2));
                     return c.setting(name);
                 });
-    }
-
-    /// A setting that the role may not read counts as missing, as it was up to 0.4.0.
-    private static @Nullable String settingIfReadable(CallContext context, String name) {
-        try {
-            return context.setting(name);
-        } catch (QuorateException error) {
-            if (error.code() == ErrorCode.INSUFFICIENT_PRIVILEGE) {
-                return null;
-            }
-            throw error;
-        }
     }
 
     private static QuorateException unknownSetting(String name) {

@@ -46,18 +46,38 @@ public final class FormatFunctions {
                 "to_timestamp",
                 (c, a) -> DateReader.timestamp(textAt(a, 0), textAt(a, 1), c.format().zone()));
         registry.function(
-                "numeric_to_char", (c, a) -> NumberWriter.ofNumeric(numericAt(a, 0), textAt(a, 1)));
+                "numeric_to_char",
+                (c, a) ->
+                        NumberWriter.ofNumeric(
+                                numericAt(a, 0), textAt(a, 1), c.format().currencySymbol()));
         registry.function(
                 "int8_to_char",
-                (c, a) -> NumberWriter.ofNumeric(Numeric.of(longAt(a, 0)), textAt(a, 1)));
+                (c, a) ->
+                        NumberWriter.ofNumeric(
+                                Numeric.of(longAt(a, 0)),
+                                textAt(a, 1),
+                                c.format().currencySymbol()));
         registry.function(
-                "int4_to_char", (c, a) -> NumberWriter.ofInt4(longAt(a, 0), textAt(a, 1)));
+                "int4_to_char",
+                (c, a) ->
+                        NumberWriter.ofInt4(
+                                longAt(a, 0), textAt(a, 1), c.format().currencySymbol()));
         registry.function(
                 "float4_to_char",
-                (c, a) -> NumberWriter.ofFloat(doubleAt(a, 0), FLOAT4_DIGITS, textAt(a, 1)));
+                (c, a) ->
+                        NumberWriter.ofFloat(
+                                doubleAt(a, 0),
+                                FLOAT4_DIGITS,
+                                textAt(a, 1),
+                                c.format().currencySymbol()));
         registry.function(
                 "float8_to_char",
-                (c, a) -> NumberWriter.ofFloat(doubleAt(a, 0), FLOAT8_DIGITS, textAt(a, 1)));
+                (c, a) ->
+                        NumberWriter.ofFloat(
+                                doubleAt(a, 0),
+                                FLOAT8_DIGITS,
+                                textAt(a, 1),
+                                c.format().currencySymbol()));
         registry.function(
                 "numeric_to_number",
                 (c, a) ->

@@ -10,7 +10,7 @@ import java.math.RoundingMode;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Amounts of money as text, as PostgreSQL has them where `lc_monetary` is `C`: `$1,234.56`.
+/// Amounts of money as text, as PostgreSQL has them where `lc_monetary` is `C` or `en_US`: `$1,234.56`.
 public final class MoneyText {
     /// A sign or an opening parenthesis, and the dollar, before or after each other; digits with commas
     /// anywhere; a closing parenthesis, a sign or the dollar.

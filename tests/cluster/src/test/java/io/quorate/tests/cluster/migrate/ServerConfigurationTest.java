@@ -89,7 +89,7 @@ final class ServerConfigurationTest {
     @Test
     void aSettingThatTheTargetWouldIgnoreIsRefused() throws IOException, SQLException {
         configure("xmloption = document\n");
-        assertThat(migrate(1, "check")).containsPattern("REFUSED: .*no effect.*\n +xmloption");
+        assertThat(migrate(1, "check")).containsPattern("REFUSED: .*not supported.*\n +xmloption");
         migrate(0, "check", "--accept=xmloption");
     }
 

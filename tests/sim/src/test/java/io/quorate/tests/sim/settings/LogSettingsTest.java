@@ -77,7 +77,7 @@ final class LogSettingsTest {
         Cluster.NODES.forEach(scenario.cluster()::losePowerAndRestart);
         log.list.clear();
         Connection ann = scenario.connect(3);
-        ann.run("SET SESSION AUTHORIZATION ann; RESET log_statement; RESET ALL");
+        ann.run("SET SESSION AUTHORIZATION ann; RESET ALL");
         assertThat(ann.query("SET log_statement = none")).isEqualTo("ERROR 55P02");
         assertThat(ann.query("SELECT set_config('log_connections', 'off', true)"))
                 .isEqualTo("ERROR 55P02");

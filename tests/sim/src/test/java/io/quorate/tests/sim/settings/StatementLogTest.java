@@ -39,7 +39,7 @@ final class StatementLogTest {
         admin = scenario.connect(1);
         admin.run(
                 "CREATE ROLE ann LOGIN; CREATE TABLE t (id int PRIMARY KEY, v text); CREATE TABLE hidden (); GRANT ALL ON t TO ann");
-        ann = scenario.logIn(2, "ann", Map.of("log_statement", "none"), Client.LOCAL);
+        ann = scenario.logIn(2, "ann", Map.of(), Client.LOCAL);
     }
 
     @AfterEach
@@ -61,7 +61,8 @@ final class StatementLogTest {
             assertThat(ann.query("ALTER " + level + " RESET log_statement"))
                     .isEqualTo("ERROR 42501");
             assertThat(ann.query("SET log_statement = none")).isEqualTo("ERROR 55P02");
-            ann.run("ALTER " + level + " RESET ALL; RESET log_statement; DISCARD ALL");
+            ann.run("ALTER " + level + " RESET ALL; DISCARD ALL");
+            assertThat(ann.query("RESET log_statement")).isEqualTo("ERROR 55P02");
             take();
             assertThat(ann.query("SHOW log_statement")).isEqualTo("all");
             assertThat(take()).containsExactly("statement SHOW log_statement");
