@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Shortcut;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
@@ -87,20 +86,17 @@ final class StatementWrites {
         leaving.add(oldKey);
     }
 
-    /// Writes the marker at every cluster version, since the version may rise before the commit. To an older node it is an
-    /// ordinary deletion.
+    /// Writes the marker of a row that has changed its key.
     void noteMove(ByteSlice oldKey, ByteSlice newKey) {
         beginWrite();
         boolean isTakenEarly =
                 leaving != null && leaving.remove(oldKey) && leaving.contains(newKey);
         write(
-                ClusterFeature.NUMBERED_MOVES.isActive(parts.services().env())
-                        ? MoveMarkers.keyOf(
-                                oldKey,
-                                departures(oldKey),
-                                newKey,
-                                departures(newKey) + (isTakenEarly ? 1 : 0))
-                        : MoveMarkers.keyOf(oldKey, newKey),
+                MoveMarkers.keyOf(
+                        oldKey,
+                        departures(oldKey),
+                        newKey,
+                        departures(newKey) + (isTakenEarly ? 1 : 0)),
                 null,
                 false);
     }

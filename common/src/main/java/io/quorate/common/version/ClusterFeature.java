@@ -17,7 +17,6 @@ public enum ClusterFeature {
     INDEX_RECORDS(6, "an index that records what it holds for each row"),
     HISTORY_GENERATIONS(6, "a history that is stored in generations"),
 
-    NUMBERED_MOVES(7, "a deletion that says which of several rows has moved from its key"),
     STORAGE_CLAIMS(7, "a placement rule for storage that no table has yet"),
     DEFERRED_READER_WAITS(7, "a schema change that waits for its readers at a later statement"),
     COPY_PROGRESS(7, "a report of how far the copying of replicas is"),

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// no read sees it, and garbage collection removes it like any deletion. It sorts next to the old key, and so costs the commit
 /// no further region. A search for writes between two timestamps finds it.
 ///
-/// One transaction may move several rows through one key. From cluster version 7 a marker therefore has two numbers: how many
+/// One transaction may move several rows through one key. A marker therefore has two numbers: how many
 /// rows the transaction had moved from the old key before, and how many from the new one. A row that arrives with the number n
-/// leaves again by that key's marker number n, if there is one.
+/// leaves again by that key's marker number n, if there is one. Release 0.7.0 writes no numbers at cluster version 6.
 public final class MoveMarkers {
     /// Snapshots have even timestamps.
     private static final long STEP = 2;
@@ -50,10 +50,6 @@ public final class MoveMarkers {
     public MoveMarkers(WriteSearch search, Function<Timestamp, SnapshotReader> readers) {
         this.search = search;
         this.readers = readers;
-    }
-
-    public static ByteSlice keyOf(ByteSlice oldKey, ByteSlice newKey) {
-        return oldKey.concat(newKey);
     }
 
     /// Returns a numbered marker.
