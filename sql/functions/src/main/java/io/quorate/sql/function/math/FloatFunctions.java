@@ -254,7 +254,10 @@ public final class FloatFunctions {
         if (up ? operand >= high : operand <= high) {
             return IntegerFunctions.add(SqlType.INT4, count, 1);
         }
-        return (long) (count * ((operand - low) / (high - low))) + 1;
+        // Half of the range is finite even if the range is not.
+        double scale = Double.isInfinite(high - low) ? 0.5 : 1;
+        double share = (operand * scale - low * scale) / (high * scale - low * scale);
+        return IntegerFunctions.add(SqlType.INT4, (long) (count * share), 1);
     }
 
     static QuorateException bucket(String message) {

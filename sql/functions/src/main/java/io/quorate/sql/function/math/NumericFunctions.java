@@ -152,7 +152,8 @@ public final class NumericFunctions {
         // there.
         Numeric offset = operand.subtract(low).multiply(Numeric.of(BigDecimal.valueOf(count)));
         BigDecimal quotient = offset.divide(high.subtract(low)).toBigDecimal();
-        return quotient.setScale(0, RoundingMode.FLOOR).longValueExact() + 1;
+        return IntegerFunctions.add(
+                SqlType.INT4, quotient.setScale(0, RoundingMode.FLOOR).longValueExact(), 1);
     }
 
     private static void unary(Registry registry, String name, UnaryOperator<Numeric> function) {
