@@ -16,6 +16,7 @@ public enum Judge {
     private static final Pattern ZEROS = Pattern.compile("(\\.\\d*?)0+(?=\\||$)");
     private static final Pattern POINT = Pattern.compile("\\.(?=\\||$)");
     private static final double LAST_DIGIT = 1e-15;
+    private static final double LAST_DIGITS = 1e-12;
 
     /// In a word or two; null where they do not.
     public @Nullable String difference(Answer expected, Answer actual) {
@@ -57,17 +58,20 @@ public enum Judge {
         if (expected.equals(actual)) {
             return null;
         }
-        return expected.size() == 1
-                        && actual.size() == 1
-                        && isNearly(expected.getFirst(), actual.getFirst())
+        if (expected.size() != 1
+                || actual.size() != 1
+                || !isNearly(expected.getFirst(), actual.getFirst(), LAST_DIGITS)) {
+            return "rows";
+        }
+        return isNearly(expected.getFirst(), actual.getFirst(), LAST_DIGIT)
                 ? "last digit"
-                : "rows";
+                : "last digits";
     }
 
-    private static boolean isNearly(String expected, String actual) {
+    private static boolean isNearly(String expected, String actual, double tolerance) {
         try {
             double right = Double.parseDouble(expected);
-            return Math.abs(Double.parseDouble(actual) - right) <= LAST_DIGIT * Math.abs(right);
+            return Math.abs(Double.parseDouble(actual) - right) <= tolerance * Math.abs(right);
         } catch (NumberFormatException noNumber) {
             return false;
         }

@@ -20,9 +20,9 @@ final class KnownDifferences {
     KnownDifferences() {
         String reason = "";
         for (String line : text().split("\n")) {
-            if (line.startsWith("#")) {
+            if (line.startsWith("# Ours")) {
                 reason = line.substring(1).strip();
-            } else if (!line.isBlank()) {
+            } else if (!line.isBlank() && !line.startsWith("#")) {
                 entries.add(new Entry(reason, Pattern.compile(line)));
             }
         }
