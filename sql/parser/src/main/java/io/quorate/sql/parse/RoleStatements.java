@@ -165,6 +165,11 @@ final class RoleStatements {
         tokens.expect("on");
         ObjectKind kind = pluralKind();
         GrantRights grant = grantees(revoke, optionOnly, privileges, kind, true, List.of(), at);
+        if (grant.grantor() != null) {
+            throw Tokens.refusal(
+                    "default privileges take FOR ROLE, and not GRANTED BY",
+                    grant.grantor().position());
+        }
         return new RoleStatement.DefaultPrivileges(roles, schemas, grant, position);
     }
 

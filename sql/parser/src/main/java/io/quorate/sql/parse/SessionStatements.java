@@ -389,7 +389,9 @@ final class SessionStatements {
         if (word || token.kind() == TokenKind.STRING || tokens.atAny("true", "false", "on")) {
             return text(tokens.next());
         }
-        return new SettingValue.Number(tokens.signedNumber(), token.position());
+        // An integer constant loses its leading zeros, which a setting would read as octal.
+        String number = tokens.signedNumber().replaceFirst("^(-?)0+(?=\\d{1,9}$)", "$1");
+        return new SettingValue.Number(number, token.position());
     }
 
     private static SettingValue text(Token token) {

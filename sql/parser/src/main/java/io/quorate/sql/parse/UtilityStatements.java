@@ -1,6 +1,7 @@
 package io.quorate.sql.parse;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Option;
@@ -21,10 +22,30 @@ import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// COPY, EXPLAIN, prepared statements, cursors and upkeep. Each method reads a whole statement from
 /// its first word on.
 final class UtilityStatements {
+    private static final Set<String> VACUUM_OPTIONS =
+            Set.of(
+                    "analyse",
+                    "analyze",
+                    "buffer_usage_limit",
+                    "disable_page_skipping",
+                    "freeze",
+                    "full",
+                    "index_cleanup",
+                    "only_database_stats",
+                    "parallel",
+                    "process_main",
+                    "process_toast",
+                    "skip_database_stats",
+                    "skip_locked",
+                    "truncate",
+                    "verbose");
+
     private final Grammar grammar;
     private final Tokens tokens;
 
@@ -124,20 +145,20 @@ final class UtilityStatements {
         int position = tokens.next().position();
         Name name = tokens.name();
         boolean binary = false;
-        boolean insensitive = false;
+        Boolean insensitive = null;
         Boolean scroll = null;
         while (!tokens.at("cursor")) {
             if (tokens.accept("binary")) {
                 binary = true;
-            } else if (tokens.accept("insensitive")) {
-                insensitive = true;
-            } else if (tokens.accept("asensitive")) {
-                insensitive = false;
-            } else if (tokens.accept("no", "scroll")) {
-                scroll = false;
+            } else if (tokens.atAny("insensitive", "asensitive")) {
+                insensitive =
+                        agreeing(
+                                insensitive,
+                                tokens.next().is("insensitive"),
+                                "ASENSITIVE and INSENSITIVE");
             } else {
+                scroll = agreeing(scroll, !tokens.accept("no"), "SCROLL and NO SCROLL");
                 tokens.expect("scroll");
-                scroll = true;
             }
         }
         tokens.expect("cursor");
@@ -148,7 +169,16 @@ final class UtilityStatements {
         tokens.expect("for");
         Query query = grammar.queries.query();
         return new UtilityStatement.DeclareCursor(
-                name, binary, scroll, insensitive, hold, query, position);
+                name, binary, scroll, Boolean.TRUE.equals(insensitive), hold, query, position);
+    }
+
+    /// Returns the value of a cursor's option. Throws if its opposite was written before.
+    private static boolean agreeing(@Nullable Boolean earlier, boolean value, String opposites) {
+        if (earlier != null && earlier != value) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_CURSOR_DEFINITION, "cannot specify both " + opposites);
+        }
+        return value;
     }
 
     /// FETCH and MOVE.
@@ -201,7 +231,7 @@ final class UtilityStatements {
         int position = tokens.next().position();
         List<Option> options = new ArrayList<>();
         if (tokens.at("(")) {
-            options.addAll(grammar.options.list());
+            options.addAll(optionsOf("VACUUM", VACUUM_OPTIONS));
         } else {
             for (String word : List.of("full", "freeze", "verbose", "analyze")) {
                 if (tokens.at(word)) {
@@ -216,11 +246,25 @@ final class UtilityStatements {
         int position = tokens.next().position();
         List<Option> options = new ArrayList<>();
         if (tokens.at("(")) {
-            options.addAll(grammar.options.list());
+            options.addAll(
+                    optionsOf("ANALYZE", Set.of("buffer_usage_limit", "skip_locked", "verbose")));
         } else if (tokens.at("verbose")) {
             options.add(Options.word("verbose", tokens.next().position()));
         }
         return new UtilityStatement.Vacuum(false, options, vacuumTargets(), position);
+    }
+
+    /// Reads a list of options, and refuses a name that the command does not have.
+    private List<Option> optionsOf(String command, Set<String> known) {
+        List<Option> options = grammar.options.list();
+        for (Option option : options) {
+            if (!known.contains(option.name())) {
+                throw Tokens.refusal(
+                        "unrecognized %s option \"%s\"".formatted(command, option.name()),
+                        option.position());
+            }
+        }
+        return options;
     }
 
     Statement admin() {
@@ -285,11 +329,16 @@ final class UtilityStatements {
 
     Statement reindex() {
         int position = tokens.next().position();
-        List<Option> options = tokens.at("(") ? grammar.options.list() : List.of();
+        List<Option> options =
+                tokens.at("(")
+                        ? optionsOf("REINDEX", Set.of("concurrently", "tablespace", "verbose"))
+                        : List.of();
         String kind = tokens.expectAny("index", "table", "schema", "system", "database");
         boolean concurrently =
                 tokens.accept("concurrently")
-                        || options.stream().anyMatch(UtilityStatements::isConcurrently);
+                        || options.stream()
+                                .anyMatch(
+                                        each -> each.name().equals("concurrently") && each.flag());
         if (List.of("database", "system").contains(kind)
                 && (tokens.at(";") || tokens.at(TokenKind.END))) {
             throw Tokens.refusal(
@@ -299,12 +348,6 @@ final class UtilityStatements {
         }
         QualifiedName name = grammar.names.qualified();
         return new UtilityStatement.Rebuild("reindex " + kind, concurrently, name, position);
-    }
-
-    private static boolean isConcurrently(Option option) {
-        return option.name().equals("concurrently")
-                && !(option.value() instanceof Option.Value.Text(String text)
-                        && List.of("false", "off", "0").contains(text));
     }
 
     Statement checkpoint() {

@@ -120,7 +120,11 @@ record NumberRule(boolean isInteger, String unit, double min, double max) implem
         if (!written.matches()) {
             throw input.invalid();
         }
-        double number = Double.parseDouble(written.group(1));
+        // As in PostgreSQL, a whole number with a leading zero is octal.
+        double number =
+                isInteger && written.group(1).matches("[-+]?0[0-7]{1,20}")
+                        ? Long.parseLong(written.group(1), 8)
+                        : Double.parseDouble(written.group(1));
         if (!written.group(2).isEmpty()) {
             Unit given = find(written.group(2));
             if (given == null) {

@@ -53,7 +53,8 @@ final class VacuumStatements {
         boolean analyzes =
                 !vacuum.vacuum()
                         || vacuum.options().stream()
-                                .anyMatch(option -> option.name().equals("analyze"));
+                                .anyMatch(option ->
+                                        option.name().matches("analy[sz]e") && option.flag());
         Schema schema = session.schema();
         for (UtilityStatement.VacuumTarget target : vacuum.targets()) {
             session.requireRelation(target.table(), schema);
