@@ -4,24 +4,40 @@ import io.quorate.sql.internal.replication.MigrationNames;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What in a Quorate database has the locale rules from before cluster version 5, or 6 for `C.UTF-8`. A dump has only
-/// the names of locales, and no catalog shows the rules, so they are told by their character classes and case mapping.
+/// What in a Quorate database has other rules than the name of its locale would give it today. A
+/// dump has only those names, and no catalog shows the rules, so they are told by their character
+/// classes and case mapping.
 ///
-/// @param collations their qualified names, as a dump writes them
-public record OlderLocales(boolean hasOlderDatabase, Set<String> collations) {
+/// @param collations by their qualified names, as a dump writes them
+public record OlderLocales(Rules database, Map<String, Rules> collations) {
+    public enum Rules {
+        CURRENT,
+        /// Those of the provider `builtin`, which the catalogs show as `libc`.
+        BUILTIN,
+        /// Of a database from before cluster version 8.
+        INEXACT,
+        /// From before cluster version 5, or 6 for `C.UTF-8`.
+        OLDER
+    }
+
     private static final Pattern COLLATION =
             Pattern.compile("CREATE COLLATION (%1$s\\.%1$s) \\(".formatted(Dump.NAME));
 
-    private static final String OLDER_DATABASE =
+    private static final String RULES_OF_DATABASE =
             """
-            SELECT 1 FROM pg_database WHERE datname = current_database() AND CASE
-                WHEN datcollversion IS NULL THEN upper(datctype) NOT IN ('C', 'POSIX') AND upper('ß') = 'SS'
-                ELSE NOT jsonb_path_match('"¿"', '$ like_regex "[[:punct:]]"') END
+            SELECT CASE
+                WHEN lower('É' COLLATE "C") = 'É' THEN
+                    CASE WHEN datcollversion IS NULL AND chr(160) ~ '[[:space:]]' THEN 'BUILTIN' ELSE 'CURRENT' END
+                WHEN datcollversion IS NULL THEN
+                    CASE WHEN upper(datctype) NOT IN ('C', 'POSIX') AND upper('ß') = 'SS' THEN 'OLDER' ELSE 'INEXACT' END
+                WHEN jsonb_path_match('"¿"', '$ like_regex "[[:punct:]]"') THEN 'INEXACT' ELSE 'OLDER' END
+            FROM pg_database WHERE datname = current_database()
             """;
 
     private static final String LIBC_COLLATIONS =
@@ -30,22 +46,23 @@ public record OlderLocales(boolean hasOlderDatabase, Set<String> collations) {
             WHERE nspname <> 'pg_catalog' AND collprovider = 'c' AND upper(collctype) NOT IN ('C', 'POSIX')
             """;
 
+    /// Only the C library's classes have `€` as punctuation and the no-break space as no space.
+    private static final String RULES_OF_COLLATION =
+            """
+            SELECT CASE WHEN '€' COLLATE %1$s !~ '[[:punct:]]' THEN 'OLDER' WHEN chr(160) COLLATE %1$s !~ '[[:space:]]' THEN 'CURRENT'
+                WHEN lower('É' COLLATE "C") = 'É' THEN 'BUILTIN' ELSE 'OLDER' END
+            """;
+
     /// Finds none in PostgreSQL.
     public static OlderLocales of(SqlClient side) throws SQLException {
         if (!side.isQuorate()) {
-            return new OlderLocales(false, Set.of());
+            return new OlderLocales(Rules.CURRENT, Map.of());
         }
-        Set<String> collations = new TreeSet<>();
+        Map<String, Rules> collations = new TreeMap<>();
         for (String name : side.column(LIBC_COLLATIONS)) {
-            // Only the C library's classes have `€` as punctuation and the no-break space as no
-            // space.
-            if (side.exists(
-                    "SELECT 1 WHERE '€' COLLATE %1$s !~ '[[:punct:]]' OR chr(160) COLLATE %1$s ~ '[[:space:]]'"
-                            .formatted(name))) {
-                collations.add(name);
-            }
+            collations.put(name, Rules.valueOf(side.value(RULES_OF_COLLATION.formatted(name))));
         }
-        return new OlderLocales(side.exists(OLDER_DATABASE), collations);
+        return new OlderLocales(Rules.valueOf(side.value(RULES_OF_DATABASE)), collations);
     }
 
     /// Returns the dump with statements that create these with their rules.
@@ -55,30 +72,54 @@ public record OlderLocales(boolean hasOlderDatabase, Set<String> collations) {
     }
 
     private String keptIn(String statement) {
-        String version = SqlClient.literal(MigrationNames.OLDER_COLLATION_VERSION);
         Matcher collation = COLLATION.matcher(statement);
-        if (collation.lookingAt() && collations.contains(collation.group(1))) {
+        if (collation.lookingAt()) {
+            String options = statement.substring(collation.end());
             return collation.group()
-                    + "version = "
-                    + version
-                    + ", "
-                    + statement.substring(collation.end());
+                    + switch (rulesOf(collation.group(1))) {
+                        case CURRENT, INEXACT -> options;
+                        case BUILTIN ->
+                                options.replaceFirst("provider = libc", "provider = builtin")
+                                        .replace("'C.utf8'", "'C.UTF-8'");
+                        case OLDER ->
+                                "version = %s, %s"
+                                        .formatted(
+                                                SqlClient.literal(
+                                                        MigrationNames.OLDER_COLLATION_VERSION),
+                                                options);
+                    };
         }
-        return hasOlderDatabase && statement.startsWith("CREATE DATABASE ")
-                ? statement.replaceFirst(";?\\s*$", " COLLATION_VERSION = " + version)
-                : statement;
+        if (!statement.startsWith("CREATE DATABASE ")) {
+            return statement;
+        }
+        return switch (database) {
+            case CURRENT -> statement;
+            case BUILTIN ->
+                    statement.replace(" LOCALE_PROVIDER = libc ", " LOCALE_PROVIDER = builtin ");
+            case INEXACT -> withVersion(statement, MigrationNames.INEXACT_COLLATION_VERSION);
+            case OLDER -> withVersion(statement, MigrationNames.OLDER_COLLATION_VERSION);
+        };
     }
 
-    /// Names what has the older rules on only one of two sides.
+    private static String withVersion(String creation, String version) {
+        return creation.replaceFirst(
+                ";?\\s*$", " COLLATION_VERSION = " + SqlClient.literal(version));
+    }
+
+    private Rules rulesOf(String collation) {
+        return collations.getOrDefault(collation, Rules.CURRENT);
+    }
+
+    /// Names what has other rules on the other side.
     public List<String> differencesFrom(OlderLocales other) {
         List<String> differences = new ArrayList<>();
-        if (hasOlderDatabase != other.hasOlderDatabase) {
+        if (database != other.database) {
             differences.add("the database");
         }
-        Set<String> all = new TreeSet<>(collations);
-        all.addAll(other.collations);
+        TreeSet<String> all = new TreeSet<>(collations.keySet());
+        all.addAll(other.collations.keySet());
         all.stream()
-                .filter(name -> collations.contains(name) != other.collations.contains(name))
+                .filter(name -> rulesOf(name) != other.rulesOf(name))
                 .forEach(name -> differences.add("collation " + name));
         return differences;
     }

@@ -132,6 +132,14 @@ final class BuiltInCalls {
         return calls.results;
     }
 
+    /// Returns the results of the expressions alone.
+    static SortedMap<String, CallResults> ofExpressions(
+            FixedInputs inputs, List<String> expressions, Session session) {
+        BuiltInCalls calls = new BuiltInCalls(inputs, session);
+        expressions.forEach(calls::addExpression);
+        return calls.results;
+    }
+
     private void addFunctionsAndOperators() {
         Map<Integer, CallResults> byOid = new HashMap<>();
         for (Routine routine : Functions.builtin().all()) {

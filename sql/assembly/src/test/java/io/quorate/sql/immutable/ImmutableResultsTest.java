@@ -9,6 +9,7 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.script.BuiltInVersionsTest;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.sql.script.Statements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,13 +52,18 @@ final class ImmutableResultsTest {
     @Test
     void everyImmutableBuiltInGivesItsRecordedResults() throws IOException {
         SortedMap<String, CallResults> results;
-        try (Session session =
-                new LoneNode().engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
-            results =
-                    BuiltInCalls.all(
-                            new FixedInputs(FOLDER.resolve("inputs.txt")),
-                            lines(FOLDER.resolve("expressions.txt")),
-                            session);
+        QuorateSql engine = new LoneNode().engine();
+        FixedInputs inputs = new FixedInputs(FOLDER.resolve("inputs.txt"));
+        try (Session exact = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
+            Statements.run(
+                    exact, "CREATE DATABASE earlier LOCALE 'C' COLLATION_VERSION 'quorate 7'");
+            try (Session earlier = engine.open(QuorateSql.SUPERUSER, "earlier", Map.of())) {
+                results =
+                        BuiltInCalls.all(inputs, lines(FOLDER.resolve("expressions.txt")), earlier);
+            }
+            results.putAll(
+                    BuiltInCalls.ofExpressions(
+                            inputs, lines(FOLDER.resolve("exact-locales.txt")), exact));
         }
         assertThat(results.entrySet().stream().filter(each -> !each.getValue().hasValue()))
                 .map(Map.Entry::getKey)

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.part.ArrayTypeNames;
 import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.LaterName;
 import io.quorate.sql.catalog.part.RightsDescriptor;
@@ -332,6 +333,12 @@ public final class Schema {
         DatabaseDescriptor database = catalog.database(databaseOid);
         return database != null
                 && (database.locale().locale() != null || database.locale().followsCtype());
+    }
+
+    /// See [DatabaseLocale#isExact].
+    public boolean hasExactLocales() {
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        return database != null && database.locale().isExact();
     }
 
     /// Its publications and replica identities; none if the database has been dropped.

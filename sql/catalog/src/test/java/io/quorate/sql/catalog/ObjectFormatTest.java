@@ -18,7 +18,7 @@ class ObjectFormatTest {
     /// A new component changes the samples. Record a new checksum then, after checking that the old bytes are still read.
     @ParameterizedTest
     @CsvSource({
-        "DATABASE, 2774114148",
+        "DATABASE, 4289642376",
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 701008660",

@@ -236,10 +236,7 @@ final class Backtracker {
         int from = bounds[2 * reference.group()];
         int length = bounds[2 * reference.group() + 1] - from;
         search.spend(length);
-        boolean matches =
-                from != UNSET
-                        && search.text.regionMatches(
-                                reference.ignoresCase(), at, search.text, from, length);
+        boolean matches = from != UNSET && reference.isCopy(search.text, at, from, length);
         at += matches ? length : 0;
         return matches;
     }

@@ -245,7 +245,7 @@ final class Captures {
         search.spend(end - start);
         String text = search.text;
         for (int at = start; at < end; at += length) {
-            if (!text.regionMatches(reference.ignoresCase(), at, text, from, length)) {
+            if (!reference.isCopy(text, at, from, length)) {
                 return false;
             }
         }

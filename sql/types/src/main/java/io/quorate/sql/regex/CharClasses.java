@@ -3,12 +3,13 @@ package io.quorate.sql.regex;
 import io.quorate.common.check.Check;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The members of `\w`, `[:punct:]` and the other classes, which depend on the collation.
 public enum CharClasses {
-    /// Only the classes of letters reach beyond ASCII.
+    /// Only the classes of letters reach beyond ASCII, as under `"C"` without exact locales.
     DEFAULT,
     /// Under an ICU collation, the classes follow Unicode's general categories.
     UNICODE,
@@ -17,7 +18,11 @@ public enum CharClasses {
     /// As `pg_c_utf8`: Unicode's properties, except that digits are ASCII and symbols are punctuation.
     C_UTF8,
     /// As `pg_unicode_fast`: Unicode's properties.
-    UNICODE_FAST;
+    UNICODE_FAST,
+    /// As `"C"`: no other character is a letter or has a case.
+    ASCII;
+
+    private static final int ASCII_END = 0x80;
 
     /// Computed on first use.
     private static final class Unicode {
@@ -139,14 +144,41 @@ public enum CharClasses {
         boolean isAnyLetter = ignoresCase && (name.equals("upper") || name.equals("lower"));
         Map<String, CharSet> own =
                 switch (this) {
-                    case DEFAULT -> Map.of();
+                    case DEFAULT, ASCII -> Map.of();
                     case UNICODE -> Unicode.BY_NAME;
                     case GLIBC -> Glibc.BY_NAME;
                     case C_UTF8 -> Builtin.POSIX;
                     case UNICODE_FAST -> Builtin.STANDARD;
                 };
         CharSet set = own.get(isAnyLetter ? "alpha" : name);
-        return set != null ? set : CharSet.named(name, ignoresCase);
+        CharSet found = set != null ? set : CharSet.named(name, ignoresCase);
+        return this == ASCII && found != null
+                ? found.without(CharSet.range(ASCII_END, CharSet.END - 1))
+                : found;
+    }
+
+    /// Returns the range with the upper and lower case of each member.
+    CharSet rangeOfAnyCase(int first, int last) {
+        if (this != ASCII) {
+            return CharSet.rangeOfAnyCase(first, last);
+        }
+        CharSet own = CharSet.range(first, last);
+        return first >= ASCII_END
+                ? own
+                : CharSet.union(
+                        List.of(own, CharSet.rangeOfAnyCase(first, Math.min(last, ASCII_END - 1))));
+    }
+
+    /// Whether two parts of a text differ at most in case.
+    boolean equalIgnoringCase(String text, int one, int other, int length) {
+        return text.regionMatches(true, one, text, other, length)
+                && (this != ASCII
+                        || IntStream.range(0, length)
+                                .allMatch(i -> {
+                                    char left = text.charAt(one + i);
+                                    char right = text.charAt(other + i);
+                                    return left == right || (left | right) < ASCII_END;
+                                }));
     }
 
     CharSet word() {

@@ -164,7 +164,9 @@ final class PatternReader {
             return CharSet.ALL.complement();
         }
         int end = Math.min(last, CharSet.END - 1);
-        return options.ignoresCase ? CharSet.rangeOfAnyCase(first, end) : CharSet.range(first, end);
+        return options.ignoresCase
+                ? options.classes.rangeOfAnyCase(first, end)
+                : CharSet.range(first, end);
     }
 
     /// After `[`: the rest of a bracket expression.

@@ -292,7 +292,8 @@ final class RegexParser {
         if (backtracks) {
             referenceMax = Math.max(referenceMax, number);
             return Term.backReference(
-                    new Term.BackReference(number, anyText(), 1, 1, options.ignoresCase),
+                    new Term.BackReference(
+                            number, anyText(), 1, 1, options.ignoresCase, options.classes),
                     Greed.NONE);
         }
         Term group = closedGroups.get(number);
@@ -306,7 +307,8 @@ final class RegexParser {
         // The group may have been read with another sensitivity to case.
         Term outline = hasInnerOptions ? anyText() : group;
         return Term.backReference(
-                new Term.BackReference(number, outline, 1, 1, options.ignoresCase), Greed.NONE);
+                new Term.BackReference(number, outline, 1, 1, options.ignoresCase, options.classes),
+                Greed.NONE);
     }
 
     private Term anyText() {
@@ -440,7 +442,8 @@ final class RegexParser {
                                     one.outline(),
                                     count.min(),
                                     count.max(),
-                                    one.ignoresCase()),
+                                    one.ignoresCase(),
+                                    one.classes()),
                             count.greed());
         } else {
             term = Term.repeat(atom, count.min(), count.max(), count.greed());

@@ -38,8 +38,16 @@ final class Term {
     /// From `min` to `max` copies of what a group captured.
     ///
     /// @param outline matches at least all that the group can capture, if its anchors and lookarounds are ignored
-    record BackReference(int group, Term outline, int min, int max, boolean ignoresCase)
-            implements Shape {}
+    record BackReference(
+            int group, Term outline, int min, int max, boolean ignoresCase, CharClasses classes)
+            implements Shape {
+        /// Whether the text has, at `at`, a copy of the part that begins at `from`.
+        boolean isCopy(String text, int at, int from, int length) {
+            return ignoresCase
+                    ? classes.equalIgnoringCase(text, at, from, length)
+                    : text.regionMatches(at, text, from, length);
+        }
+    }
 
     enum Greed {
         NONE,

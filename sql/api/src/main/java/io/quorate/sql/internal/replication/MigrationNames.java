@@ -29,5 +29,8 @@ public final class MigrationNames {
     /// The version of a new database or collation that selects the rules from before cluster version 5.
     public static final String OLDER_COLLATION_VERSION = "quorate 4";
 
+    /// The version of a new database that selects the rules from before cluster version 8.
+    public static final String INEXACT_COLLATION_VERSION = "quorate 7";
+
     private MigrationNames() {}
 }

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The options for locales, and the plans, copies and upgrades of a database that has one.
 final class DatabaseLocaleTest {
@@ -34,25 +36,48 @@ final class DatabaseLocaleTest {
         session.close();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DATABASE d LOCALE 'English_United States.1252'",
+                "DATABASE d LOCALE 'en-US'",
+                "DATABASE d LC_COLLATE 'en_US.UTF-8' LC_CTYPE 'C'",
+                "DATABASE d LC_COLLATE 'C' LC_CTYPE 'tr_TR.UTF-8'",
+                "DATABASE d LOCALE_PROVIDER builtin BUILTIN_LOCALE 'PG_UNICODE_FAST'",
+                "COLLATION c (locale = 'English_United States.1252')",
+                "COLLATION c (locale = 'C.UTF-8', version = 'quorate 4')",
+                "COLLATION c FROM pg_unicode_fast"
+            })
+    void aLocaleThatWouldHaveOtherRulesIsRefusedWithARemedy(String object) {
+        assertThat(String.join("\n", Statements.answer(session, "CREATE " + object)))
+                .contains("ERROR 0A000", "HINT");
+    }
+
     @Test
     void theOptionsOfEachProviderChooseOrderAndCaseMapping() {
         Map<String, String> expected = new LinkedHashMap<>();
         expected.put("LOCALE_PROVIDER = libc LOCALE = 'en_US.UTF-8'", "aäBz|ßI|c|en_US.UTF-8|NULL");
         expected.put("LC_COLLATE = 'C' LC_CTYPE = 'en_US.utf8'", "Bazä|ßI|c|C|NULL");
         expected.put("LOCALE = 'tr_TR.UTF-8'", "aäBz|SSİ|c|tr_TR.UTF-8|NULL");
-        expected.put("LOCALE = 'Swedish_Sweden.1252'", "aBzä|ßI|c|Swedish_Sweden.1252|NULL");
+        expected.put(
+                "LOCALE = 'Swedish_Sweden.1252' COLLATION_VERSION = 'quorate 7'",
+                "aBzä|ßI|c|Swedish_Sweden.1252|NULL");
+        expected.put(
+                "LOCALE_PROVIDER = icu LOCALE = 'Swedish_Sweden.1252'",
+                "aBzä|SSI|i|Swedish_Sweden.1252|sv-SE");
+        expected.put("LOCALE = 'C'", "Bazä|ßI|c|C|NULL");
         expected.put(
                 "LOCALE_PROVIDER = icu LOCALE = 'en_US.UTF-8' ICU_LOCALE = 'sv'",
                 "aBzä|SSI|i|en_US.UTF-8|sv");
         expected.put(
                 "LOCALE_PROVIDER = icu ICU_LOCALE = 'und' ICU_RULES = '&a < z'",
-                "aäzB|SSI|i|C|und;rules=&a < z");
+                "aäzB|SSI|i|C.UTF-8|und;rules=&a < z");
         expected.put(
                 "LOCALE_PROVIDER = icu ICU_LOCALE = 'und;rules=&a < z'",
-                "aäzB|SSI|i|C|und;rules=&a < z");
+                "aäzB|SSI|i|C.UTF-8|und;rules=&a < z");
         expected.put(
-                "LOCALE_PROVIDER = builtin LOCALE = 'en_US.UTF-8' BUILTIN_LOCALE = 'PG_UNICODE_FAST'",
-                "Bazä|SSI|c|C.UTF-8|NULL");
+                "LOCALE_PROVIDER = builtin LOCALE = 'en_US.UTF-8' BUILTIN_LOCALE = 'C.UTF-8'",
+                "Bazä|ßI|c|C.UTF-8|NULL");
         // One engine runs the same text in all databases, so a shared plan would show.
         expected.forEach((options, row) -> {
             enter("TEMPLATE = template0 ENCODING = 'UTF8' " + options);

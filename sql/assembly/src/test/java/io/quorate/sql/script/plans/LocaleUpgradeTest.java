@@ -58,7 +58,7 @@ final class LocaleUpgradeTest {
     @Test
     void cUtf8HasTheRulesOfTheCLibraryFromVersion6() {
         load("c-utf8");
-        Map.of("fresh", "", "asked", " COLLATION_VERSION 'quorate 4'")
+        Map.of("fresh", " COLLATION_VERSION 'quorate 7'", "asked", " COLLATION_VERSION 'quorate 4'")
                 .forEach((name, option) ->
                         run("quorate", "CREATE DATABASE " + name + " LOCALE 'C.UTF-8'" + option));
         run("quorate", "CREATE COLLATION fresh (locale = 'C.UTF-8')");
@@ -77,6 +77,41 @@ final class LocaleUpgradeTest {
                 });
         assertThat(run("quorate", LETTERS.formatted("\"default\""))).endsWith("\nf|SS");
         node.follower().expectAllOfIt();
+    }
+
+    @Test
+    void anUpgradedClusterKeepsItsRulesUnlessADatabaseNamesALocale() {
+        String rules =
+                "SELECT upper('éß'), upper('é' COLLATE \"C\"), 'a c' > 'ab' COLLATE \"en_US\"";
+        run("quorate", "CREATE DATABASE plain");
+        run("quorate", "CREATE DATABASE asked LOCALE 'C' COLLATION_VERSION 'quorate 7'");
+        run("quorate", "CREATE DATABASE narrow LOCALE 'C'");
+        run("quorate", "CREATE DATABASE wide LOCALE 'C.UTF-8'");
+        run("plain", "CREATE TABLE t (a text UNIQUE)");
+        run("quorate", "CREATE DATABASE filled TEMPLATE plain LOCALE 'C'");
+        for (String each : List.of("quorate", "plain", "asked", "filled")) {
+            assertThat(run(each, rules)).as(each).endsWith("\nÉSS|É|f");
+        }
+        assertThat(run("narrow", rules)).endsWith("\néß|é|t");
+        assertThat(run("wide", rules)).endsWith("\nÉß|é|t");
+        node.follower().expectAllOfIt();
+    }
+
+    @Test
+    void aNewClusterHasCUtf8OnlyOnceAllNodesCanReadIt() {
+        String locales = "SELECT string_agg(DISTINCT datctype, ','), upper('ß') FROM pg_database";
+        Map.of(7, "\nC|SS", 8, "\nC.UTF-8|ß")
+                .forEach((version, expected) -> {
+                    node = new LoneNode();
+                    node.setClusterVersion(version);
+                    engine = node.engine();
+                    engine.setInitialPassword("secret", false);
+                    engine.prepareLogins();
+                    assertThat(run("postgres", locales)).endsWith(expected);
+                    node.setClusterVersion(8);
+                    engine = node.engine();
+                    assertThat(run("postgres", locales)).endsWith(expected);
+                });
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.quorate.sql.script.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
@@ -44,7 +45,16 @@ final class ValuesVersionTest {
     private final LoneNode node = new LoneNode();
     private final QuorateSql engine = node.engine();
     private final List<Session> opened = new ArrayList<>();
-    private final Session session = open(QuorateSql.DATABASE);
+    private final Session session = openUpgraded();
+
+    /// Without exact locales, the classes of the provider `builtin` follow the version of values too.
+    private Session openUpgraded() {
+        node.setClusterVersion(ClusterFeature.EXACT_LOCALES.since() - 1);
+        Session first = open(QuorateSql.DATABASE);
+        Statements.run(first, "CREATE SCHEMA earlier");
+        node.setClusterVersion(ClusterFeature.EXACT_LOCALES.since());
+        return first;
+    }
 
     @AfterEach
     void close() {

@@ -216,7 +216,7 @@ final class ConflictBinder {
     /// The form in which a target is matched with an index, whichever character classes that was built with.
     private Expr comparable(Expr expr) {
         return Exprs.rewrite(
-                PatternClasses.OF_TEXT.ascii(expr, binding.functions()), this::foldCast);
+                PatternClasses.OF_TEXT.originals(expr, binding.functions()), this::foldCast);
     }
 
     /// The constants of an index keep their type when a column changes its own, and so are cast where the target's are not.

@@ -105,7 +105,7 @@ public final class TableExpressions {
                         && table.secondary().stream()
                                 .anyMatch(index ->
                                         index.isAbout(column.id()) && !index.hasUnicodeClasses())) {
-                    value = PatternClasses.OF_TEXT.ascii(value, binding.functions());
+                    value = PatternClasses.OF_TEXT.originals(value, binding.functions());
                 }
                 generated.add(new Assignment(i, new Domains(binding).checked(value, column)));
             }

@@ -9,7 +9,6 @@ import io.quorate.sql.bind.resolve.ComparedLocales.Side;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
-import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.Signature;
@@ -19,7 +18,6 @@ import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Calls;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
@@ -260,14 +258,6 @@ public record CollatedCalls(Binding binding) {
                                 declared.collation(),
                                 call.callee().name() + "() function",
                                 position);
-        if (mapping != CollationFunction.INITCAP
-                && Collations.followsCtype(
-                        declared.collation().result(), binding.context().schema())) {
-            return new Expr.Call(
-                    PatternClasses.rebound(call.callee(), CharClasses.GLIBC, binding.functions()),
-                    call.children(),
-                    call.type());
-        }
         return locale == null
                         || (mapping == CollationFunction.INITCAP && locale.hasSimpleCaseMapping())
                 ? call

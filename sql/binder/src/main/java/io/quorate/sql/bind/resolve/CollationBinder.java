@@ -14,13 +14,13 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.collation.CollationFunction;
-import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.collation.Derivation;
 import io.quorate.sql.type.collation.ValueLocales;
 import java.util.ArrayList;
@@ -46,14 +46,17 @@ public final class CollationBinder {
         if (DeclaredType.isAnonymous(bound.type())) {
             new CollationBinder(binding).noteHiddenLocales(written, bound);
         }
-        if (!binding.hasCollations() && !usesNamedRows(written, bound)) {
-            return PatternClasses.ofText(null, binding.context().schema()) == CharClasses.DEFAULT
-                    ? bound
-                    : new CollationBinder(binding).withUnicodeClasses(written, bound);
+        // A name has the collation "C", which its derivation notes.
+        boolean isName = CollationFunction.scalar(bound.type()).kind() == TypeKind.NAME;
+        if (!binding.hasCollations() && !isName && !usesNamedRows(written, bound)) {
+            return isCall(written, bound) ? withClasses(Derivation.DEFAULT, bound, binding) : bound;
         }
         CollationBinder binder = new CollationBinder(binding);
         binder.derivations.derive(written, bound.type());
-        return binder.withUnicodeClasses(written, binder.lowered(written, bound));
+        Expr lowered = binder.lowered(written, bound);
+        return isCall(written, lowered)
+                ? withClasses(binder.inputOf(written), lowered, binding)
+                : lowered;
     }
 
     /// Arrays and polymorphic functions pass records on without the collations of their fields.
@@ -120,39 +123,49 @@ public final class CollationBinder {
         };
     }
 
-    /// Replaces a regular-expression call by its [variant][PatternClasses] under a locale.
-    private Expr withUnicodeClasses(Expression written, Expr bound) {
-        boolean isCall =
-                switch (written) {
-                    case Expression.BinaryOperator _,
-                            Condition.Like _,
-                            Condition.QuantifiedArray _,
-                            Condition.QuantifiedQuery _ ->
-                            true;
-                    // An inlined function has become some other call.
-                    case Expression.FunctionCall call ->
-                            bound instanceof Expr.Call function
-                                    && function.callee().name().equals(call.name().last());
-                    default -> false;
-                };
-        if (!isCall) {
-            return bound;
+    private static boolean isCall(Expression written, Expr bound) {
+        return switch (written) {
+            case Expression.BinaryOperator _,
+                    Condition.Like _,
+                    Condition.QuantifiedArray _,
+                    Condition.QuantifiedQuery _ ->
+                    true;
+            // An inlined function has become some other call.
+            case Expression.FunctionCall call ->
+                    bound instanceof Expr.Call function
+                            && function.callee().name().equals(call.name().last());
+            default -> false;
+        };
+    }
+
+    /// Returns the collation that a call works with.
+    private Derivation inputOf(Expression written) {
+        return written instanceof Condition.QuantifiedQuery any
+                ? Collations.combine(
+                        binding.declaredType(any.left()).collation(),
+                        binding.declaredType(any.query()).collation(),
+                        binding.context().schema())
+                : derivations.input(written);
+    }
+
+    /// Replaces a call that depends on character classes by its [variant][PatternClasses].
+    private static Expr withClasses(Derivation input, Expr call, Binding binding) {
+        if (!PatternClasses.mayApplyTo(call)) {
+            return call;
         }
-        Derivation input =
-                written instanceof Condition.QuantifiedQuery any
-                        ? Collations.combine(
-                                binding.declaredType(any.left()).collation(),
-                                binding.declaredType(any.query()).collation(),
-                                binding.context().schema())
-                        : derivations.input(written);
-        Functions functions = binding.functions();
         Schema schema = binding.context().schema();
-        Expr result =
-                PatternClasses.OF_PATHS.under(PatternClasses.ofPaths(schema), bound, functions);
-        return input.isDetermined()
-                ? PatternClasses.OF_TEXT.under(
-                        PatternClasses.ofText(input.collation(), schema), result, functions)
-                : result;
+        Expr result = PatternClasses.OF_PATHS.under(PatternClasses.ofPaths(schema), call, binding);
+        if (input.isDetermined()) {
+            return PatternClasses.OF_TEXT.under(
+                    PatternClasses.ofText(input.collation(), schema), result, binding);
+        }
+        if (schema.hasExactLocales()
+                && !PatternClasses.OF_TEXT
+                        .under(CharClasses.GLIBC, result, binding)
+                        .equals(result)) {
+            throw Derivation.undetermined("regular expression");
+        }
+        return result;
     }
 
     /// A cast to `record` keeps the collations of the fields.

@@ -3,6 +3,7 @@ package io.quorate.sql.bind.resolve;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.ResolvedOperator;
@@ -20,12 +21,17 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Switches the calls that match regular expressions between ASCII classes and [those of a locale][UnicodePatterns].
+/// Switches the calls that match regular expressions or map case between their originals and
+/// [the variants of a locale][UnicodePatterns].
 public enum PatternClasses {
-    /// Calls on text, which follow its collation. They include the variants of `upper` and `lower`.
+    /// Calls on text, which follow its collation. They include those that map or ignore case.
     OF_TEXT,
     /// Calls of JSON paths, in which `like_regex` follows the database's locale.
     OF_PATHS;
+
+    private static final int LOWER_OID = 870;
+    private static final int UPPER_OID = 871;
+    private static final int INITCAP_OID = 872;
 
     /// Whether the expression applies a JSON path that may have character classes.
     public static boolean mayAffectPaths(Expr expr) {
@@ -37,7 +43,7 @@ public enum PatternClasses {
                                                 callee.argumentTypes().size() > 1
                                                         && UnicodePatterns.appliesPath(
                                                                 callee.name()))
-                                && mayUseClasses(each));
+                                && mayUseClasses(each, CharClasses.GLIBC));
     }
 
     /// Whether such a call in the expression has the classes of a locale.
@@ -45,8 +51,8 @@ public enum PatternClasses {
         return Exprs.any(expr, each -> Exprs.callees(each).stream().anyMatch(this::isVariant));
     }
 
-    /// Gives ASCII classes to all such calls, as the indexes of older releases have them.
-    public Expr ascii(Expr expr, Functions functions) {
+    /// Replaces all such calls by their originals, as the indexes of older releases have them.
+    public Expr originals(Expr expr, Functions functions) {
         return Exprs.rewrite(
                 expr,
                 each ->
@@ -78,17 +84,50 @@ public enum PatternClasses {
                 : CharClasses.DEFAULT;
     }
 
+    /// False for most calls that have no variant. This saves looking up the classes.
+    static boolean mayApplyTo(Expr expr) {
+        if (!(expr instanceof Expr.Call call)) {
+            return true;
+        }
+        String name = call.callee().name();
+        return (call.callee().oid() >= LOWER_OID && call.callee().oid() <= INITCAP_OID)
+                || name.contains("regex")
+                || name.endsWith("like")
+                || name.equals("substring")
+                || UnicodePatterns.appliesPath(name);
+    }
+
     /// Gives classes to the root of the expression, if that is such a call.
-    Expr under(CharClasses classes, Expr expr, Functions functions) {
+    Expr under(CharClasses classes, Expr expr, Binding binding) {
         if (classes == CharClasses.DEFAULT) {
             return expr;
         }
+        Functions functions = binding.functions();
         return withCallees(
                 expr,
                 callee ->
-                        hasVariant(callee, functions) && mayUseClasses(expr)
+                        (hasVariant(callee, functions) && mayUseClasses(expr, classes))
+                                        || (this == OF_TEXT
+                                                && mapsCaseBy(
+                                                        classes,
+                                                        callee,
+                                                        binding.context().schema()))
                                 ? rebound(callee, classes, functions)
                                 : callee);
+    }
+
+    /// Whether the callee maps or ignores case, and does so in another way under these classes.
+    private static boolean mapsCaseBy(CharClasses classes, Callee callee, Schema schema) {
+        if (callee.oid() == LOWER_OID || callee.oid() == UPPER_OID) {
+            return classes == CharClasses.GLIBC
+                    || classes == CharClasses.ASCII
+                    || (classes == CharClasses.C_UTF8 && schema.hasExactLocales());
+        }
+        return classes == CharClasses.ASCII
+                && !callee.isUserDefined()
+                && (callee.oid() == INITCAP_OID
+                        || callee.name().endsWith("iclike")
+                        || callee.name().endsWith("icnlike"));
     }
 
     private boolean isVariant(Callee callee) {
@@ -105,8 +144,9 @@ public enum PatternClasses {
     }
 
     /// A constant pattern without classes keeps the original call, which nodes of every release can run.
-    private static boolean mayUseClasses(Expr expr) {
-        if (!(expr instanceof Expr.Call call)) {
+    /// Under `"C"`, the flags of any pattern may ignore case.
+    private static boolean mayUseClasses(Expr expr, CharClasses classes) {
+        if (classes == CharClasses.ASCII || !(expr instanceof Expr.Call call)) {
             return true;
         }
         boolean hasOwnEscape =
@@ -143,7 +183,7 @@ public enum PatternClasses {
     }
 
     /// The function or operator with these classes, for the same types.
-    static Callee rebound(Callee callee, CharClasses classes, Functions functions) {
+    private static Callee rebound(Callee callee, CharClasses classes, Functions functions) {
         SqlOperator operator = callee.operator();
         List<SqlType> types = callee.argumentTypes();
         ResolvedOperator builtIn =

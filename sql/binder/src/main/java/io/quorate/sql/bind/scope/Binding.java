@@ -542,7 +542,7 @@ public final class Binding {
 
     /// False while every expression so far has the default collation, and that has no locale.
     public boolean hasCollations() {
-        return hasCollations || context.schema().hasLocaleRules();
+        return hasCollations || context.schema().defaultLocale() != null;
     }
 
     /// Of a node that has been bound.

@@ -54,7 +54,10 @@ final class CollationCodec {
         out.putBytes(ByteSlice.utf8(locale.collate()));
         out.putBytes(ByteSlice.utf8(locale.ctype()));
         writeLocale(locale.locale(), out);
-        if (locale.appliesToPaths()) {
+        if (locale.appliesToPaths() || locale.isExact()) {
+            out.putBoolean(locale.appliesToPaths());
+        }
+        if (locale.isExact()) {
             out.putBoolean(true);
         }
     }
@@ -64,6 +67,7 @@ final class CollationCodec {
                 in.getBytes().toUtf8(),
                 in.getBytes().toUtf8(),
                 readLocale(in),
+                in.remaining() > 0 && in.getBoolean(),
                 in.remaining() > 0 && in.getBoolean());
     }
 

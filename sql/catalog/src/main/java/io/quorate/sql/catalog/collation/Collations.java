@@ -42,7 +42,9 @@ public final class Collations {
                     byCodePoint(12_340, "ucs_basic", "C"),
                     byCodePoint(C_UTF8_OID, "C.utf8", "C.utf8"));
 
-    private static final long UNICODE_FAST_OID = 6411;
+    /// That of the predefined `pg_unicode_fast`.
+    public static final long UNICODE_FAST_OID = 6411;
+
     private static final Pattern C_UTF8 = Pattern.compile("(?i)C\\.utf-?8");
 
     /// Those that PostgreSQL 16 to 18 added.
@@ -164,11 +166,10 @@ public final class Collations {
                 .orElse(null);
     }
 
-    /// A predefined collation follows the GNU C library if the database's locale does. Stored SQL refers to it by name, so
-    /// its order must never change within a database.
     private static CollationDescriptor inDatabase(CollationDescriptor predefined, Schema schema) {
-        IcuLocale locale = schema.defaultLocale();
-        return locale != null && locale.followsGlibc() ? predefined.followingGlibc() : predefined;
+        return schema.database().locale().hasGlibcCollations()
+                ? predefined.followingGlibc()
+                : predefined;
     }
 
     /// Whether release 0.4.0 or a later one added this kind of collation.
@@ -193,7 +194,8 @@ public final class Collations {
         if (followsCtype(collation, schema)) {
             return CharClasses.GLIBC;
         }
-        if (!schema.has(Difference.BUILTIN_LOCALE_CLASSES)) {
+        boolean isExact = schema.hasExactLocales();
+        if (!isExact && !schema.has(Difference.BUILTIN_LOCALE_CLASSES)) {
             return CharClasses.DEFAULT;
         }
         if (collation != null && collation.oid() == UNICODE_FAST_OID) {
@@ -203,17 +205,21 @@ public final class Collations {
                 collation == null || collation.isDefault()
                         ? schema.database().locale().name()
                         : describe(collation, schema).locale();
-        // Most databases have the locale C, and each of their calls comes here.
-        return locale.length() > 1 && C_UTF8.matcher(locale).matches()
-                ? CharClasses.C_UTF8
-                : CharClasses.DEFAULT;
+        // The length spares each call under the locale C the match.
+        if (locale.length() > 1 && C_UTF8.matcher(locale).matches()) {
+            return CharClasses.C_UTF8;
+        }
+        return isExact ? CharClasses.ASCII : CharClasses.DEFAULT;
     }
 
     /// Whether a collation has the order of code points, but the C library's character classes and case mapping.
-    /// Stored SQL refers to `"C.utf8"` by name, so that follows its database.
+    /// Stored SQL refers to `"C.utf8"` by name, so that follows a database without exact locales.
     ///
     /// @param collation null for the default
     public static boolean followsCtype(@Nullable Collation collation, Schema schema) {
+        if (collation != null && collation.oid() == C_UTF8_OID && schema.hasExactLocales()) {
+            return true;
+        }
         if (collation == null || collation.isDefault() || collation.oid() == C_UTF8_OID) {
             return schema.hasLocaleRules() && schema.defaultLocale() == null;
         }
@@ -242,10 +248,20 @@ public final class Collations {
                 : table.withColumns(columns, table.nextColumnId());
     }
 
-    /// As [Derivation#and], in a database. Under `C.UTF-8`, an implicit `"C"` gives way to a locale.
-    /// Names had the default collation there in release 0.5.0, and now pass `"C"` on to the
-    /// parameters and columns that are derived from them.
+    /// As [Derivation#and], in a database. With exact locales, collations also conflict if only their
+    /// classes differ. Without them, an implicit `"C"` gives way to a locale under `C.UTF-8`: names had
+    /// the default collation there in release 0.5.0, and stored SQL relies on that.
     public static Derivation combine(Derivation one, Derivation other, Schema schema) {
+        if (one.collation() == null || other.collation() == null) {
+            return one.and(other);
+        }
+        if (schema.hasExactLocales()) {
+            return one.and(
+                    other,
+                    (left, right) ->
+                            differ(SqlType.TEXT, left, right, schema)
+                                    || Collation.conflict(left, right));
+        }
         Derivation both = one.and(other);
         if (!both.isConflict() || !followsCtype(null, schema)) {
             return both;
@@ -259,9 +275,12 @@ public final class Collations {
     /// @param collation null for that of the type
     public static CharClasses columnClasses(
             SqlType type, @Nullable Collation collation, Schema schema) {
-        return collation == null && !Collation.followsDefault(type)
-                ? CharClasses.DEFAULT
-                : codePointClasses(collation, schema);
+        if (collation != null || Collation.followsDefault(type)) {
+            return codePointClasses(collation, schema);
+        }
+        return Collation.appliesTo(type) && schema.hasExactLocales()
+                ? CharClasses.ASCII
+                : CharClasses.DEFAULT;
     }
 
     /// Whether two columns of a type differ in their order or their character classes.

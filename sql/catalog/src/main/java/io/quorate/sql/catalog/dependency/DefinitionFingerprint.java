@@ -118,7 +118,9 @@ public final class DefinitionFingerprint {
 
     private static Object rulesOf(Schema schema) {
         return List.of(
-                schema.database().valuesVersion(), Collations.codePointClasses(null, schema));
+                schema.database().valuesVersion(),
+                Collations.codePointClasses(null, schema),
+                schema.hasExactLocales());
     }
 
     private void add(CatalogObject object, DependencyClosure.Member member, boolean hasRoutine) {

@@ -10,9 +10,31 @@ import org.jspecify.annotations.Nullable;
 /// @param locale deterministic; null for the order of code points
 /// @param appliesToPaths whether `like_regex` has the locale's character classes; false for a database from before cluster
 ///     version 5, whose keys and constraints were computed with ASCII classes. Without a `locale`, see [#followsCtype].
+/// @param isExact whether `"C"` knows only ASCII, and the predefined collations and text search have
+///     PostgreSQL's rules; false for a database from before cluster version 8, whose indexes and
+///     stored columns were computed without them
 public record DatabaseLocale(
-        String collate, String ctype, @Nullable IcuLocale locale, boolean appliesToPaths) {
-    public static final DatabaseLocale C = new DatabaseLocale("C", "C", null, false);
+        String collate,
+        String ctype,
+        @Nullable IcuLocale locale,
+        boolean appliesToPaths,
+        boolean isExact) {
+    /// The locale of a database that stores none.
+    public static final DatabaseLocale C = new DatabaseLocale("C", "C", null, false, false);
+
+    /// The locale of the databases of a new cluster.
+    public static final DatabaseLocale OF_NEW_CLUSTER =
+            new DatabaseLocale("C.UTF-8", "C.UTF-8", null, true, true);
+
+    public DatabaseLocale withExactness(boolean exact) {
+        return new DatabaseLocale(collate, ctype, locale, appliesToPaths, exact);
+    }
+
+    /// Whether predefined collations such as `"en_US"` have the GNU C library's order and classes.
+    /// Stored SQL refers to them by name, so this must never change within a database.
+    public boolean hasGlibcCollations() {
+        return isExact || (locale != null && locale.followsGlibc());
+    }
 
     /// Whether text has the order of code points, but the C library's character classes and case mapping, as under
     /// `C.UTF-8`. False for a database from before cluster version 6.

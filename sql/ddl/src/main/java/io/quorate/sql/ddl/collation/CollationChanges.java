@@ -7,11 +7,13 @@ import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.LibcLocales;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -72,8 +74,7 @@ public record CollationChanges(DdlSession session) {
                     case "icu" ->
                             LocaleOptions.icu(required(options, "locale"), options.get("rules"));
                     case "libc" -> libcLocale(options);
-                    case "builtin" ->
-                            new LocaleOptions(session).builtin(required(options, "locale"));
+                    case "builtin" -> LocaleOptions.builtin(required(options, "locale"));
                     default -> throw invalid("unrecognized collation provider: " + provider);
                 };
         LocaleOptions.refuseUnless(provider, "ICU", options.get("rules"), "ICU rules");
@@ -86,16 +87,24 @@ public record CollationChanges(DdlSession session) {
         }
         CollationDescriptor plain =
                 new CollationDescriptor(0, "", "", isIcu, locale, isNondeterministic, false);
-        if (new LocaleOptions(session).selectsOlderRules(options.get("version"), "VERSION")) {
+        if (LocaleOptions.selectsOlderRules(options.get("version"))) {
+            if (plain.collation().locale() == null && session.changes().known().hasExactLocales()) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "locale \"%s\" cannot have the rules of an earlier release in this database"
+                                        .formatted(locale))
+                        .withHint(
+                                "Leave VERSION out, or create the database with COLLATION_VERSION '%s'."
+                                        .formatted(MigrationNames.INEXACT_COLLATION_VERSION));
+            }
             return plain;
         }
         return provider.equalsIgnoreCase("libc") ? withCurrentRules(plain) : plain;
     }
 
-    /// Gives a collation of the C library all rules of its locale that the cluster version allows.
-    private CollationDescriptor withCurrentRules(CollationDescriptor plain) {
-        return plain.collation().locale() == null
-                        && new LocaleOptions(session).followsCtype(plain.locale())
+    /// Gives a collation of the C library all rules of its locale.
+    private static CollationDescriptor withCurrentRules(CollationDescriptor plain) {
+        return plain.collation().locale() == null && LibcLocales.knowsUnicode(plain.locale())
                 ? new CollationDescriptor(0, "", "", false, plain.locale(), false, true)
                 : plain.followingGlibc();
     }
@@ -104,6 +113,9 @@ public record CollationChanges(DdlSession session) {
         CollationDescriptor found = find(name);
         if (found.oid() == Collation.DEFAULT.oid()) {
             throw invalid("collation \"default\" cannot be copied");
+        }
+        if (found.oid() == Collations.UNICODE_FAST_OID) {
+            throw LocaleOptions.unicodeFastRefused();
         }
         return found.oid() == Collations.C_UTF8_OID ? withCurrentRules(found) : found;
     }
@@ -124,7 +136,7 @@ public record CollationChanges(DdlSession session) {
         return byName;
     }
 
-    private static String libcLocale(Map<String, Option> options) {
+    private String libcLocale(Map<String, Option> options) {
         List<String> locales =
                 options.containsKey("locale")
                         ? List.of(required(options, "locale"))
@@ -136,7 +148,19 @@ public record CollationChanges(DdlSession session) {
                         "could not create locale \"" + locale + "\": unknown name");
             }
         }
-        return locales.getFirst();
+        String collate = locales.getFirst();
+        if (!session.changes().known().hasExactLocales()
+                || LocaleOptions.selectsOlderRules(options.get("version"))) {
+            return collate;
+        }
+        LocaleOptions.requireExactRules(collate, locales.getLast());
+        if (LibcLocales.of(collate, true) != null
+                || LibcLocales.knowsUnicode(collate)
+                        == LibcLocales.knowsUnicode(locales.getLast())) {
+            return collate;
+        }
+        // Both have the order of code points, so LC_CTYPE decides.
+        return LibcLocales.knowsUnicode(collate) ? "C" : "C.UTF-8";
     }
 
     private static String required(Map<String, Option> options, String name) {

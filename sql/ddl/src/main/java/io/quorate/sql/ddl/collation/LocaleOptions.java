@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.collation;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -22,8 +23,15 @@ public record LocaleOptions(DdlSession session) {
     /// ICU compiles rules in one call, which cannot be cancelled.
     private static final int RULES_LENGTH_MAX = 1_000;
 
+    /// The options that choose a locale.
+    private static final List<String> CHOICES =
+            List.of("locale", "lc_collate", "lc_ctype", "icu_locale", "builtin_locale");
+
     /// The locale of a new database. Its template supplies what the options leave out.
-    public DatabaseLocale ofDatabase(Map<String, Option> options, DatabaseLocale template) {
+    ///
+    /// @param isEmpty whether the template has no objects that depend on its locale
+    public DatabaseLocale ofDatabase(
+            Map<String, Option> options, DatabaseLocale template, boolean isEmpty) {
         Option written = options.get("locale_provider");
         String provider =
                 written != null
@@ -35,11 +43,23 @@ public record LocaleOptions(DdlSession session) {
         refuseUnless(provider, "ICU", options.get("icu_locale"), "ICU locale");
         refuseUnless(provider, "ICU", options.get("icu_rules"), "ICU rules");
         refuseUnless(provider, "builtin", options.get("builtin_locale"), "BUILTIN_LOCALE");
-        boolean isOlder = selectsOlderRules(options.get("collation_version"), "COLLATION_VERSION");
+        Option version = options.get("collation_version");
+        boolean isOlder = selectsOlderRules(version);
+        // The templates of an upgraded cluster pass their rules on, unless the statement names a
+        // locale.
+        boolean isChosen =
+                isEmpty
+                        && template.equals(DatabaseLocale.C)
+                        && CHOICES.stream().anyMatch(options::containsKey)
+                        && session.changes().allows(ClusterFeature.EXACT_LOCALES);
+        boolean isExact =
+                (template.isExact() || isChosen)
+                        && !isOlder
+                        && !isVersion(version, MigrationNames.INEXACT_COLLATION_VERSION);
         if (provider.equals("builtin")) {
             String name =
                     builtin(required(text(options, "builtin_locale"), "LOCALE or BUILTIN_LOCALE"));
-            return new DatabaseLocale(name, name, null, false);
+            return new DatabaseLocale(name, name, null, false, isExact);
         }
         String collate =
                 Objects.requireNonNullElse(text(options, "lc_collate"), template.collate());
@@ -51,13 +71,16 @@ public record LocaleOptions(DdlSession session) {
             }
         }
         if (provider.equals("libc")) {
+            if (isExact) {
+                requireExactRules(collate, ctype);
+            }
             if (template.icuName() == null && collate.equals(template.name())) {
                 // The template's keys and bounds are copied, so their order stays.
-                return derived(template, collate, ctype, template.locale(), isOlder);
+                return derived(template, collate, ctype, template.locale(), isOlder, isExact);
             }
             IcuLocale locale = LibcLocales.of(collate, !isOlder);
             ColumnCollations.announce(locale, session);
-            return derived(template, collate, ctype, locale, isOlder);
+            return derived(template, collate, ctype, locale, isOlder, isExact);
         }
         String name = text(options, "icu_locale");
         return derived(
@@ -68,22 +91,41 @@ public record LocaleOptions(DdlSession session) {
                         icu(
                                 required(name == null ? template.icuName() : name, "ICU locale"),
                                 options.get("icu_rules"))),
-                isOlder);
+                isOlder,
+                isExact);
     }
 
-    /// Whether a version asks for the rules from before cluster version 5. Any other gets a notice.
-    boolean selectsOlderRules(@Nullable Option version, String keyword) {
-        boolean isOlder =
-                version != null && version.text().equals(MigrationNames.OLDER_COLLATION_VERSION);
-        if (version != null && !isOlder) {
-            session.notice("01000", keyword + " has no effect: each index records its own");
+    /// Whether a version asks for the rules from before cluster version 5.
+    static boolean selectsOlderRules(@Nullable Option version) {
+        return isVersion(version, MigrationNames.OLDER_COLLATION_VERSION);
+    }
+
+    private static boolean isVersion(@Nullable Option version, String wanted) {
+        return version != null && version.text().equals(wanted);
+    }
+
+    /// Throws 0A000 for valid locales of the C library that would not have PostgreSQL's rules.
+    static void requireExactRules(String collate, String ctype) {
+        IcuLocale order = LibcLocales.of(collate, true);
+        if (order != null && LibcLocales.isOfWindows(collate)) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "locale \"%s\" of Windows is not supported".formatted(collate))
+                    .withHint(
+                            "Change the provider from libc to icu, which gives the order of ICU's locale \"%s\"."
+                                    .formatted(order.tag()));
         }
-        return isOlder;
-    }
-
-    /// Whether a new database or collation with the order of code points gets the C library's rules for this `LC_CTYPE`.
-    boolean followsCtype(String ctype) {
-        return LibcLocales.knowsUnicode(ctype);
+        IcuLocale letters = LibcLocales.of(ctype, true);
+        boolean mapsCaseAlike =
+                (order != null && order.hasOwnCaseMapping())
+                        == (letters != null && letters.hasOwnCaseMapping());
+        if (!mapsCaseAlike || (order != null && !LibcLocales.knowsUnicode(ctype))) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "LC_CTYPE \"%s\" is not supported with LC_COLLATE \"%s\""
+                                    .formatted(ctype, collate))
+                    .withHint("Name one locale for both, with LOCALE.");
+        }
     }
 
     /// With the locale of its template, a database also has the template's classes.
@@ -92,18 +134,21 @@ public record LocaleOptions(DdlSession session) {
             String collate,
             String ctype,
             @Nullable IcuLocale locale,
-            boolean isOlder) {
+            boolean isOlder,
+            boolean isExact) {
         if (locale == null) {
             boolean isCopy = template.locale() == null && ctype.equals(template.ctype());
             return new DatabaseLocale(
                     collate,
                     ctype,
                     null,
-                    !isOlder && (isCopy ? template.followsCtype() : followsCtype(ctype)));
+                    !isOlder
+                            && (isCopy ? template.followsCtype() : LibcLocales.knowsUnicode(ctype)),
+                    isExact);
         }
         boolean appliesToPaths =
                 locale.equals(template.locale()) ? template.appliesToPaths() : !isOlder;
-        return new DatabaseLocale(collate, ctype, locale, appliesToPaths);
+        return new DatabaseLocale(collate, ctype, locale, appliesToPaths, isExact);
     }
 
     /// An option for which LOCALE is the default.
@@ -126,8 +171,12 @@ public record LocaleOptions(DdlSession session) {
         }
     }
 
-    /// The name of a valid ICU locale, with its rules.
-    static String icu(String name, @Nullable Option rules) {
+    /// The name of a valid ICU locale, with its rules. A name of Windows stands for its language.
+    static String icu(String written, @Nullable Option rules) {
+        String name =
+                LibcLocales.isOfWindows(written) && written.contains("_")
+                        ? LibcLocales.tagOf(written)
+                        : written;
         String whole = rules == null ? name : name + IcuLocale.RULES + rules.text();
         String[] parts = whole.split(IcuLocale.RULES, 2);
         if (parts[0].length() > NAME_LENGTH_MAX) {
@@ -149,19 +198,24 @@ public record LocaleOptions(DdlSession session) {
     }
 
     /// The C library's name for a locale of the provider `builtin`, which PostgreSQL 15's tools do not know.
-    String builtin(String name) {
+    static String builtin(String name) {
         return switch (name) {
             case "C" -> name;
             case "C.UTF-8", "C.UTF8" -> "C.UTF-8";
-            case "PG_UNICODE_FAST" -> {
-                session.notice("00000", "using locale \"C.UTF-8\" for \"PG_UNICODE_FAST\"");
-                yield "C.UTF-8";
-            }
+            case "PG_UNICODE_FAST" -> throw unicodeFastRefused();
             default ->
                     throw new QuorateException(
                             ErrorCode.WRONG_OBJECT_TYPE,
                             "invalid locale name \"" + name + "\" for builtin provider");
         };
+    }
+
+    static QuorateException unicodeFastRefused() {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "locale \"PG_UNICODE_FAST\" is not supported for a new database or collation")
+                .withHint(
+                        "Use the locale \"C.UTF-8\", and COLLATE pg_unicode_fast where you need its rules.");
     }
 
     private static QuorateException invalid(String message) {

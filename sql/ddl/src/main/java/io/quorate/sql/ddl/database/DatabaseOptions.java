@@ -85,11 +85,14 @@ final class DatabaseOptions {
     /// A template with objects passes on its locale, by which its indexes, checks and partitions were computed.
     DatabaseLocale locale(Schema template, DdlSession session) {
         DatabaseLocale old = template.database().locale();
-        DatabaseLocale locale = new LocaleOptions(session).ofDatabase(options, old);
-        if (!Objects.equals(locale.locale(), old.locale())
-                && !(template.tables().isEmpty()
+        boolean isEmpty =
+                template.tables().isEmpty()
                         && template.views().isEmpty()
-                        && template.types().isEmpty())) {
+                        && template.types().isEmpty();
+        DatabaseLocale locale = new LocaleOptions(session).ofDatabase(options, old, isEmpty);
+        if (!isEmpty
+                && (!Objects.equals(locale.locale(), old.locale())
+                        || locale.isExact() != old.isExact())) {
             throw new QuorateException(
                             ErrorCode.INVALID_PARAMETER_VALUE,
                             "new collation (%s) is incompatible with the collation of the template database (%s)"

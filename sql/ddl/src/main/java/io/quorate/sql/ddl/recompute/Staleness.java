@@ -193,7 +193,9 @@ public final class Staleness {
 
     private static Schema withRulesOf(DatabaseDescriptor source, SchemaTransaction changes) {
         DatabaseDescriptor live = changes.known().database();
-        DatabaseDescriptor old = live.with(source.valuesVersion());
+        DatabaseDescriptor old =
+                live.with(source.valuesVersion())
+                        .with(live.locale().withExactness(source.locale().isExact()));
         // Tables may move between the locales C and C.UTF-8, whose character classes can differ.
         if (source.locale().locale() == null && live.locale().locale() == null) {
             old = old.with(source.locale());

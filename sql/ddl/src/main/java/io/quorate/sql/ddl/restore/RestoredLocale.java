@@ -71,7 +71,7 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
     /// Rewrites a restored table that depends on the locale, and so computes its keys and stored columns again and checks its
     /// constraints. Its expressions can be bound only once all objects are in the catalog.
     void adapt(TableDescriptor table, DdlSession session) {
-        if ((!differsInText() && !differsInPaths())
+        if ((!differsInText() && !differsInPaths() && !differsInPredefined())
                 || table.isPartitioned()
                 || !dependsOnLocale(table, session)) {
             return;
@@ -98,7 +98,7 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
 
     /// Refuses a restored table whose partitions have empty or overlapping ranges in the live order.
     void checkBounds(TableDescriptor table, DdlSession session) {
-        if (differsInText()
+        if ((differsInText() || differsInPredefined())
                 && table.isPartitioned()
                 && !new PartitionBounds(
                                 table,
@@ -141,7 +141,7 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
     private boolean mayDiffer(Expr expr) {
         return Exprs.callsRoutine(expr)
                 || PatternClasses.mayAffectPaths(expr)
-                || (differsInText()
+                || ((differsInText() || differsInPredefined())
                         && (PatternClasses.OF_TEXT.occurIn(expr)
                                 || CollatedExprs.usesIcu(expr, live.locale())));
     }
@@ -149,8 +149,8 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
     /// The default and the predefined collations follow their database. A user's collation keeps its own rules.
     private boolean differs(@Nullable Collation collation) {
         IcuLocale locale = Collation.localeOf(collation);
-        return differsInText()
-                && collation != null
+        return collation != null
+                && (collation.isDefault() ? differsInText() : differsInPredefined())
                 && collation.oid() < USER_OIDS
                 && locale != null
                 && locale.isLibc();
@@ -162,6 +162,10 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
 
     private boolean differsInText() {
         return !Objects.equals(past.locale(), live.locale());
+    }
+
+    private boolean differsInPredefined() {
+        return past.hasGlibcCollations() != live.hasGlibcCollations();
     }
 
     private boolean differsInPaths() {

@@ -7,10 +7,12 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
+import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.catalog.store.CatalogEdits;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.lease.Announcements;
@@ -208,8 +210,37 @@ public final class SchemaManager {
         throw SchemaPin.schemaChanged();
     }
 
+    /// Gives the databases of a new cluster their locale. This is the first change of the catalog,
+    /// so no object depends on another locale. Throws while a new cluster does not answer.
+    public void initializeCatalog() {
+        if (catalog().version() != 0) {
+            return;
+        }
+        if (!ClusterFeature.EXACT_LOCALES.isActive(env)) {
+            // A new node assumes the oldest cluster version until it has read the members.
+            meta.currentNodes();
+        }
+        if (ClusterFeature.EXACT_LOCALES.isActive(env)) {
+            withPublisher(publisher -> publisher.publish(SchemaManager::putFirstLocale));
+        }
+    }
+
+    private static void putFirstLocale(CatalogOverlay change) {
+        // Another node may have been first.
+        if (change.base().version() == 0) {
+            change.base()
+                    .databases()
+                    .forEach(each -> change.put(each.with(DatabaseLocale.OF_NEW_CLUSTER)));
+        }
+    }
+
     /// Runs work that publishes versions without a session, or apart from its session's locks.
     public void inBackground(Consumer<SchemaPublisher> work) {
+        initializeCatalog();
+        withPublisher(work);
+    }
+
+    private void withPublisher(Consumer<SchemaPublisher> work) {
         try (SessionLocks locks = backgroundLocks.get()) {
             work.accept(new SchemaPublisher(this, locks, () -> 0));
         }
@@ -217,6 +248,7 @@ public final class SchemaManager {
 
     /// As [SchemaPublisher#commitRows], without a session.
     public <T> T commitRows(TransactionOptions options, Function<InternalTransaction, T> body) {
+        initializeCatalog();
         try (SessionLocks locks = backgroundLocks.get()) {
             return new SchemaPublisher(this, locks, () -> 0)
                     .commitRows(() -> transactions.begin(options), body);

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs ADMIN UPGRADE CATALOG, with default settings, before a node serves its first session.
+/// Initializes a new catalog, or runs ADMIN UPGRADE CATALOG with default settings, before a node
+/// serves its first session.
 /// Concurrent runs, here or on other nodes, are serialized like any schema change, and the later
 /// ones find nothing to do.
 public final class CatalogUpgrade {
@@ -29,6 +30,7 @@ public final class CatalogUpgrade {
         if (done) {
             return;
         }
+        schemas.initializeCatalog();
         if (!DefinitionUpgrade.isNeeded(schemas.catalog().schema(DatabaseDescriptor.FIRST_OID))) {
             done = true;
             return;

@@ -7,8 +7,8 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.IcuLocale;
 
 /// The variants of the regular-expression and JSON path functions and operators that have the character classes of a
-/// locale. A variant has an oid of its own, so no plan, index or other node takes it for the original. `upper` and
-/// `lower` have one too, for a locale of the C library that has the order of code points.
+/// locale. A variant has an oid of its own, so no plan, index or other node takes it for the original. The
+/// functions that map or ignore case have variants too, for collations with the order of code points.
 public final class UnicodePatterns {
     /// A variant's oid is the original's plus the offset of its classes.
     private static final int UNICODE_OFFSET = -1_500_000_000;
@@ -16,6 +16,7 @@ public final class UnicodePatterns {
     private static final int GLIBC_OFFSET = -1_600_000_000;
     private static final int C_UTF8_OFFSET = -1_700_000_000;
     private static final int UNICODE_FAST_OFFSET = -1_800_000_000;
+    private static final int ASCII_OFFSET = -1_900_000_000;
 
     private static final int BUILT_IN_OIDS = 16_384;
 
@@ -63,6 +64,7 @@ public final class UnicodePatterns {
             case GLIBC -> GLIBC_OFFSET;
             case C_UTF8 -> C_UTF8_OFFSET;
             case UNICODE_FAST -> UNICODE_FAST_OFFSET;
+            case ASCII -> ASCII_OFFSET;
         };
     }
 

@@ -4,15 +4,19 @@ import static io.quorate.sql.function.registry.Args.intAt;
 import static io.quorate.sql.function.registry.Args.textAt;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.function.Implementation;
+import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.function.text.Like;
 import io.quorate.sql.function.text.TextFunctions;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.regex.Matches;
 import io.quorate.sql.regex.Regex;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.type.collation.CaseMapping;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,16 +49,23 @@ public final class PatternFunctions {
     private static void like(Registry registry, String kind) {
         registry.function(kind + "like", (c, a) -> Like.matches(textAt(a, 0), textAt(a, 1)));
         registry.function(kind + "nlike", (c, a) -> !Like.matches(textAt(a, 0), textAt(a, 1)));
-        registry.function(kind + "iclike", (c, a) -> likeIgnoringCase(a));
-        registry.function(kind + "icnlike", (c, a) -> !likeIgnoringCase(a));
+        registry.binding(kind + "iclike", signature -> likeIgnoringCase(signature, true));
+        registry.binding(kind + "icnlike", signature -> likeIgnoringCase(signature, false));
         regex(registry, kind + "regexeq", "", true);
         regex(registry, kind + "regexne", "", false);
         regex(registry, kind + "icregexeq", "i", true);
         regex(registry, kind + "icregexne", "i", false);
     }
 
-    private static boolean likeIgnoringCase(@Nullable Object[] a) {
-        return Like.matchesIgnoringCase(textAt(a, 0), textAt(a, 1));
+    private static Implementation likeIgnoringCase(Signature signature, boolean wanted) {
+        if (signature.classes() != CharClasses.ASCII) {
+            return (c, a) -> Like.matchesIgnoringCase(textAt(a, 0), textAt(a, 1)) == wanted;
+        }
+        return (c, a) ->
+                Like.matches(
+                                CaseMapping.asciiLower(textAt(a, 0)),
+                                CaseMapping.asciiLower(textAt(a, 1)))
+                        == wanted;
     }
 
     private static void regex(Registry registry, String name, String flags, boolean wanted) {

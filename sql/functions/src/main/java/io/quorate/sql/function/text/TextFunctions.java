@@ -12,7 +12,6 @@ import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
-import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.ValueSize;
@@ -31,9 +30,20 @@ public final class TextFunctions {
         lengths(registry);
         concatenation(registry);
         parts(registry);
-        caseMapping(registry, "lower", CaseMapping::lower, StringTypes::foldCase);
-        caseMapping(registry, "upper", CaseMapping::upper, CaseMapping::simpleUpper);
-        unary(registry, "initcap", TextFunctions::capitalise);
+        caseMapping(
+                registry,
+                "lower",
+                CaseMapping::lower,
+                StringTypes::foldCase,
+                CaseMapping::asciiLower);
+        caseMapping(
+                registry,
+                "upper",
+                CaseMapping::upper,
+                CaseMapping::simpleUpper,
+                CaseMapping::asciiUpper);
+        UnaryOperator<String> initcap = text -> capitalise(text, Character.MAX_CODE_POINT);
+        caseMapping(registry, "initcap", initcap, initcap, text -> capitalise(text, 0x7f));
         unary(registry, "text_reverse", text -> new StringBuilder(text).reverse().toString());
         registry.function(
                 "replace_text", (c, a) -> replace(textAt(a, 0), textAt(a, 1), textAt(a, 2)));
@@ -264,13 +274,15 @@ public final class TextFunctions {
         }
     }
 
-    private static String capitalise(String text) {
+    /// @param letterMax the last code point that can be a letter
+    private static String capitalise(String text, int letterMax) {
         StringBuilder out = new StringBuilder(text.length());
         boolean inWord = false;
         for (int i = 0; i < text.length(); ) {
             int c = text.codePointAt(i);
-            out.appendCodePoint(inWord ? Character.toLowerCase(c) : Character.toUpperCase(c));
-            inWord = Character.isLetterOrDigit(c);
+            int mapped = inWord ? Character.toLowerCase(c) : Character.toUpperCase(c);
+            out.appendCodePoint(c <= letterMax ? mapped : c);
+            inWord = c <= letterMax && Character.isLetterOrDigit(c);
             i += Character.charCount(c);
         }
         return out.toString();
@@ -348,17 +360,22 @@ public final class TextFunctions {
         return Character.toString((int) code);
     }
 
-    /// Registers a function whose variant for the C library's classes maps each character by itself.
+    /// Registers a function whose variants map each character by itself, or only those of ASCII.
     private static void caseMapping(
             Registry registry,
             String name,
             UnaryOperator<String> full,
-            UnaryOperator<String> simple) {
+            UnaryOperator<String> simple,
+            UnaryOperator<String> ascii) {
         registry.binding(
                 name,
                 signature -> {
                     UnaryOperator<String> mapping =
-                            signature.classes() == CharClasses.GLIBC ? simple : full;
+                            switch (signature.classes()) {
+                                case DEFAULT, UNICODE, UNICODE_FAST -> full;
+                                case GLIBC, C_UTF8 -> simple;
+                                case ASCII -> ascii;
+                            };
                     return (c, a) -> mapping.apply(textAt(a, 0));
                 });
     }

@@ -56,6 +56,26 @@ public final class CaseMapping {
         return out.join();
     }
 
+    /// Maps only the letters of ASCII, as `"C"` does.
+    public static String asciiUpper(String text) {
+        return withOtherCase(text, 'a', 'z');
+    }
+
+    /// Maps only the letters of ASCII, as `"C"` does.
+    public static String asciiLower(String text) {
+        return withOtherCase(text, 'A', 'Z');
+    }
+
+    private static String withOtherCase(String text, char first, char last) {
+        char[] chars = text.toCharArray();
+        for (int i = 0; i < chars.length; i++) {
+            if (chars[i] >= first && chars[i] <= last) {
+                chars[i] = (char) (chars[i] ^ ('a' - 'A'));
+            }
+        }
+        return new String(chars);
+    }
+
     static boolean isAscii(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) >= 0x80) {

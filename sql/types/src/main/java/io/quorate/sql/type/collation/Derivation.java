@@ -2,6 +2,8 @@ package io.quorate.sql.type.collation;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import java.util.Objects;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The collation of an expression, and how strongly it has it.
@@ -38,13 +40,18 @@ public record Derivation(
 
     /// Of an expression with both as inputs: the stronger one, or a conflict between equally strong ones.
     public Derivation and(Derivation other) {
+        return and(other, Collation::conflict);
+    }
+
+    /// @param conflict whether two collations cannot stand for each other
+    public Derivation and(Derivation other, BiPredicate<Collation, Collation> conflict) {
         Derivation stronger = strength.compareTo(other.strength) >= 0 ? this : other;
         if (stronger.collation == null) {
             return DEFAULT;
         }
         if (strength != other.strength
                 || isConflict()
-                || !Collation.conflict(collation, other.collation)) {
+                || !conflict.test(stronger.collation, Objects.requireNonNull(other.collation))) {
             return stronger;
         }
         return new Derivation(

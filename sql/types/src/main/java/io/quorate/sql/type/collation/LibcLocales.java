@@ -2,6 +2,7 @@ package io.quorate.sql.type.collation;
 
 import com.ibm.icu.util.ULocale;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,6 +29,19 @@ public final class LibcLocales {
     /// Whether the locale of a valid name has letters beyond ASCII, as all but `C` and `POSIX` do.
     public static boolean knowsUnicode(String name) {
         return !name.equalsIgnoreCase("C") && !name.equalsIgnoreCase("POSIX");
+    }
+
+    /// Whether it is a name such as `English_United States.1252` or `en-US`.
+    public static boolean isOfWindows(String name) {
+        Matcher parts = NAME.matcher(name);
+        return parts.matches()
+                && (Character.isUpperCase(name.charAt(0)) || name.startsWith("-", parts.end(1)))
+                && counterpart(name) != null;
+    }
+
+    /// Returns the BCP 47 tag for the name of a locale in a known language.
+    public static String tagOf(String name) {
+        return Objects.requireNonNull(counterpart(name)).toLanguageTag();
     }
 
     /// The locale for a valid name; null for the order of code points.
