@@ -23,7 +23,7 @@ public final class LoadingInsert {
                 writer.check(row);
                 ByteSlice key = load.newKey(row);
                 load.add(key, row, writer.writerId(true), line);
-                writer.noteInserted(key, row);
+                writer.noteInserted(row);
             }
         } finally {
             input.close();

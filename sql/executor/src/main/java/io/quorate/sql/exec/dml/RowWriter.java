@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DuplicateKey;
+import io.quorate.sql.exec.dml.OrderedCapture.KeyChange;
 import io.quorate.sql.exec.dml.TableWriter.Arbiter;
 import io.quorate.sql.exec.index.EntryWriter;
 import io.quorate.sql.exec.index.SecondaryIndexWriter;
@@ -57,7 +58,7 @@ final class RowWriter implements TableWriter {
     private final ByteWriter encodedColumn = new ByteWriter(32);
 
     /// Null unless the table is published.
-    private final @Nullable TableCapture capture;
+    private final @Nullable OrderedCapture capture;
 
     RowWriter(PlanNode.ChangedTable changed, Frame frame) {
         this(changed, changed.viewChecks(), frame, _ -> {});
@@ -78,7 +79,9 @@ final class RowWriter implements TableWriter {
         this.pending = frame.run().checks();
         this.frame = frame;
         this.statement = frame.context().statement();
-        this.capture = frame.context().captureOf(table);
+        TableCapture published = frame.context().captureOf(table);
+        this.capture =
+                published == null ? null : new OrderedCapture(published, frame.run().workspace());
         this.freedKeys = freedKeys;
         pieces = new PieceWriter(frame);
         entries = new EntryWriter(changed, frame, freedKeys);
@@ -366,7 +369,7 @@ final class RowWriter implements TableWriter {
             index.insert(key, row, absent);
         }
         pending.inserted(changed, key, row);
-        noteInserted(key, row);
+        noteInserted(row);
     }
 
     /// Writes at a snapshot that has the index entries of a rechecked row. See [StatementAccess#atLockedVersion].
@@ -409,30 +412,12 @@ final class RowWriter implements TableWriter {
     }
 
     /// Counts a new row, and logs it if the table is published.
-    void noteInserted(ByteSlice key, @Nullable Object[] row) {
+    void noteInserted(@Nullable Object[] row) {
         frame.context().count(table, UsageCounter.Kind.INSERTS);
         if (capture != null) {
-            if (capture.hasFreedKeys()) {
-                capture.taking(uniqueKeys(key, row));
-            }
+
             capture.inserted(row);
         }
-    }
-
-    /// The keys by which a consumer's copy of the table could refuse the row.
-    private List<ByteSlice> uniqueKeys(ByteSlice key, @Nullable Object[] row) {
-        List<ByteSlice> keys = new ArrayList<>(List.of(key));
-        for (IndexDescriptor index : table.secondary()) {
-            if (index.unique() && index.isValid()) {
-                keys.addAll(EntryWriter.uniqueKeys(rows.entries(index, row, key)));
-            }
-        }
-        return keys;
-    }
-
-    /// The unique keys that an update frees and takes.
-    private record KeyChange(List<ByteSlice> freed, List<ByteSlice> taken) {
-        static final KeyChange NONE = new KeyChange(List.of(), List.of());
     }
 
     /// Compares a row's unique keys between the halves of its update, if the change feed needs
@@ -501,7 +486,7 @@ final class RowWriter implements TableWriter {
             index.removeOld(oldKey, oldRow, newKey, newRow);
         }
         if (capture != null) {
-            capture.updating(oldKey, oldRow, keyChange(oldKey, oldRow, newKey, newRow).freed());
+            capture.updating(oldRow, keyChange(oldKey, oldRow, newKey, newRow));
         }
         if (!oldKey.equals(newKey)) {
             pieces.delete(oldKey, oldRow);
@@ -543,7 +528,7 @@ final class RowWriter implements TableWriter {
         if (oldKey.equals(newKey)) {
             requireCurrent(oldKey, oldRow, "updated");
         }
-        KeyChange keys = keyChange(oldKey, oldRow, newKey, newRow);
+
         ByteSlice newValue = newVersion(newKey, newRow);
         if (oldKey.equals(newKey)) {
             List<LongReference> stored = pieces.storedIn(oldKey, oldRow);
@@ -565,10 +550,7 @@ final class RowWriter implements TableWriter {
         }
         pending.updated(changed, oldKey, newKey, oldRow, newRow);
         if (capture != null) {
-            if (capture.hasFreedKeys()) {
-                capture.taking(keys.taken());
-            }
-            capture.updated(oldKey, oldRow, keys.freed(), newRow);
+            capture.updated(oldRow, newRow);
         }
     }
 

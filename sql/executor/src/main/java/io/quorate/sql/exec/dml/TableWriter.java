@@ -96,7 +96,7 @@ sealed interface TableWriter permits RowWriter, TreeWriter {
             @Nullable Object[] newRow);
 
     /// The second half: writes the keys of the new row. All first halves of a statement come before its second halves, so
-    /// that rows may exchange their keys.
+    /// that rows may exchange their keys. Both come in the same order of rows.
     void writeNew(
             ByteSlice oldKey,
             @Nullable Object[] oldRow,

@@ -1,45 +1,17 @@
 package io.quorate.sql.feed.log;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.catalog.Publication.Action;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.encoding.RowTextSize;
 import java.util.BitSet;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Logs what one statement does to the rows of a published table.
-///
-/// An UPDATE frees the unique keys of all its rows before it takes the new ones, so rows can exchange keys. A consumer
-/// applies one row at a time. A row whose old key is taken before its own turn is therefore logged as a deletion at that
-/// moment and an insertion later.
 public final class TableCapture {
-    /// Beyond this, every further row that frees a unique key is logged in that way.
-    private static final long WAITING_BYTES_MAX = 16 << 20;
-
-    private static final int KEY_BYTES = 128;
-
     private final CapturedChanges changes;
     private final PublishedTable table;
     private final ObjectNames names;
-
-    /// The rows between the halves of their update, by row key and by each key that they have freed. Looked up by key only.
-    private final Map<ByteSlice, Waiting> byRow = new HashMap<>();
-
-    private final Map<ByteSlice, Waiting> byFreed = new HashMap<>();
-    private long waitingBytes;
-
-    private record Waiting(ByteSlice rowKey, List<ByteSlice> freed, ByteSlice oldRow) {
-        long bytes() {
-            return oldRow.length()
-                    + KEY_BYTES
-                    + rowKey.length()
-                    + freed.stream().mapToLong(key -> KEY_BYTES + key.length()).sum();
-        }
-    }
 
     TableCapture(CapturedChanges changes, PublishedTable table, ObjectNames names) {
         this.changes = changes;
@@ -47,70 +19,35 @@ public final class TableCapture {
         this.names = names;
     }
 
-    /// Whether [#taking] has anything to look for.
-    public boolean hasFreedKeys() {
-        return !byFreed.isEmpty();
-    }
-
-    /// The next row that is inserted or updated has these unique keys.
-    public void taking(List<ByteSlice> keys) {
-        for (ByteSlice key : keys) {
-            Waiting holder = byFreed.get(key);
-            if (holder != null) {
-                forget(holder);
-                changes.add(table, new Entry.Delete(table.oid(), holder.oldRow()));
-            }
-        }
-    }
-
     public void inserted(@Nullable Object[] row) {
         if (table.logs(Action.INSERT)) {
-            changes.add(
-                    table,
-                    new Entry.Insert(
-                            table.oid(), table.encode(row, _ -> true, names, new RowTextSize())));
+            inserted(encode(row));
         }
+    }
+
+    /// Logs the insertion of a row that [#encode] has returned.
+    public void inserted(ByteSlice row) {
+        changes.add(table, new Entry.Insert(table.oid(), row));
     }
 
     public void deleted(@Nullable Object[] row) {
         table.requireIdentity(Action.DELETE);
         if (table.logs(Action.DELETE)) {
-            changes.add(table, new Entry.Delete(table.oid(), identityOf(row)));
+            deleted(identityOf(row));
         }
     }
 
-    /// The first half of an update.
-    ///
-    /// @param freed the unique keys that the row gives up; none unless it [orders keys][#ordersKeys]
-    public void updating(ByteSlice rowKey, @Nullable Object[] oldRow, List<ByteSlice> freed) {
+    /// Logs the deletion of a row whose identity [#identityOf] has returned.
+    public void deleted(ByteSlice identity) {
+        changes.add(table, new Entry.Delete(table.oid(), identity));
+    }
+
+    /// Throws 55000 if the table's updates are published, but nothing identifies its rows.
+    public void requireUpdatable() {
         table.requireIdentity(Action.UPDATE);
-        if (freed.isEmpty()) {
-            return;
-        }
-        Waiting row = new Waiting(rowKey, freed, identityOf(oldRow));
-        if (waitingBytes > WAITING_BYTES_MAX) {
-            changes.add(table, new Entry.Delete(table.oid(), row.oldRow()));
-            return;
-        }
-        StatementMemory.pin(row.bytes());
-        waitingBytes += row.bytes();
-        byRow.put(rowKey, row);
-        freed.forEach(key -> byFreed.put(key, row));
     }
 
-    /// The second half, with the arguments of the first.
-    public void updated(
-            ByteSlice rowKey,
-            @Nullable Object[] oldRow,
-            List<ByteSlice> freed,
-            @Nullable Object[] newRow) {
-        Waiting row = byRow.get(rowKey);
-        if (row != null) {
-            forget(row);
-        } else if (!freed.isEmpty()) {
-            inserted(newRow);
-            return;
-        }
+    public void updated(@Nullable Object[] oldRow, @Nullable Object[] newRow) {
         if (table.logs(Action.UPDATE)) {
             changes.add(table, updateOf(oldRow, newRow));
         }
@@ -133,20 +70,17 @@ public final class TableCapture {
                 kept);
     }
 
-    private ByteSlice identityOf(@Nullable Object[] row) {
+    public ByteSlice encode(@Nullable Object[] row) {
+        return table.encode(row, _ -> true, names, new RowTextSize());
+    }
+
+    public ByteSlice identityOf(@Nullable Object[] row) {
         return table.encodeIdentity(row, names, new RowTextSize());
     }
 
-    /// Whether it needs to be told of unique keys. Where deletions or insertions are not published, consumers keep no copy
-    /// that the order could break.
+    /// Whether the log must order the changes of unique keys. Where deletions or insertions are not
+    /// published, consumers keep no copy that the order could break.
     public boolean ordersKeys() {
         return table.logs(Action.UPDATE) && table.logs(Action.DELETE) && table.logs(Action.INSERT);
-    }
-
-    private void forget(Waiting row) {
-        byRow.remove(row.rowKey());
-        row.freed().forEach(byFreed::remove);
-        waitingBytes -= row.bytes();
-        StatementMemory.unpin(row.bytes());
     }
 }
