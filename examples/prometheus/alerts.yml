@@ -273,7 +273,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A replication slot has not confirmed a change for {{ $value | humanizeDuration }}"
-          description: "It holds back garbage collection, and is lost after its max_slot_keep_time. Start its consumer, or drop it."
+          description: "It holds back garbage collection, and is lost if a disk runs short or it passes its max_slot_keep_time. Start its consumer, or drop it."
       - alert: QuorateReplicationSlotLost
         expr: max by (job) (quorate_sql_replication_slots_lost) > 0
         labels: {severity: critical}

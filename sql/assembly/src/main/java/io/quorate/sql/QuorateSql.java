@@ -44,6 +44,7 @@ import io.quorate.sql.ddl.vector.VectorIndexJobs;
 import io.quorate.sql.exec.RowClosures;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.feed.output.ChangeFeed;
+import io.quorate.sql.feed.slot.DiskShortage;
 import io.quorate.sql.feed.slot.SlotKeeper;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.history.HistoryFunctions;
@@ -364,7 +365,13 @@ public final class QuorateSql
                         .withExpired(new DeadStorages(schemas, temporary));
         ChangeFeed feed = services.feed();
         SlotKeeper kept =
-                new SlotKeeper(rows, schemas, feed.slots(), feed.log(), ClusterClock.of(meta));
+                new SlotKeeper(
+                        rows,
+                        schemas,
+                        feed.slots(),
+                        feed.log(),
+                        new DiskShortage(env, meta::nodes),
+                        ClusterClock.of(meta));
         return new HistoryRetention(backups.guard(kept), schemas, ClusterClock.of(meta));
     }
 

@@ -119,7 +119,8 @@ public final class SessionSlots implements AutoCloseable {
                                     name,
                                     database(),
                                     isTemporary,
-                                    session.settings().millis(Settings.SLOT_KEEP_TIME)));
+                                    session.settings().millis(Settings.SLOT_KEEP_TIME),
+                                    feed.schemas().env()));
             effects.created(slot);
             if (isTemporary) {
                 temporary.put(name, slot);

@@ -137,10 +137,7 @@ final class SettingCatalog {
                 "postgres",
                 oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601"));
         applied("lock_timeout", "0", ANY_MILLIS);
-        applied(
-                Settings.SLOT_KEEP_TIME,
-                "1d",
-                new NumberRule(true, "ms", 1_000, 30 * 86_400_000.0));
+        applied(Settings.SLOT_KEEP_TIME, "0", new NumberRule(true, "ms", 0, 30 * 86_400_000.0));
         applied("max_staleness", "10s", STALENESS);
         applied(
                 "plan_cache_mode",
@@ -232,7 +229,7 @@ final class SettingCatalog {
         // Consumers of logical replication read these before they start.
         readOnly("data_directory_mode", "0700", NumberRule.count(0, 511));
         readOnly("max_replication_slots", Integer.toString(SlotStore.SLOTS_MAX), PROCESSES);
-        // A slot is limited by max_slot_keep_time, not by size.
+        // A slot is limited by max_slot_keep_time and by the free disk space, not by its size.
         readOnly("max_slot_wal_keep_size", "-1", new NumberRule(true, "MB", -1, Integer.MAX_VALUE));
         readOnly("max_wal_senders", Integer.toString(SlotStore.SLOTS_MAX), PROCESSES);
         readOnly("wal_level", "logical", oneOf("minimal", "replica", "logical"));

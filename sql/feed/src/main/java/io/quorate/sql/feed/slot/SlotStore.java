@@ -2,8 +2,10 @@ package io.quorate.sql.feed.slot;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
+import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.feed.log.Lsn;
 import io.quorate.tso.api.Timestamp;
@@ -39,7 +41,9 @@ public record SlotStore(NodeTransactions transactions) {
     }
 
     /// Stores a slot that is being created. The caller holds the lock of its name, which no slot has.
-    public Slot create(String name, long database, boolean isTemporary, long keepMillis) {
+    ///
+    /// @param keepMillis the value of `max_slot_keep_time`, which is 0 for no limit
+    public Slot create(String name, long database, boolean isTemporary, long keepMillis, Env env) {
         return call(transaction -> {
             if (all(transaction).stream().filter(each -> !each.name().equals(name)).count()
                     >= SLOTS_MAX) {
@@ -60,12 +64,13 @@ public record SlotStore(NodeTransactions transactions) {
                             now.value(),
                             database,
                             isTemporary,
-                            keepMillis,
+                            keepMillis == 0 ? Slot.NO_LIMIT : keepMillis,
                             Slot.State.CREATING,
                             position,
                             position,
                             0,
-                            null);
+                            null,
+                            ClusterFeature.SLOTS_WITHOUT_LIMIT.isActive(env));
             TABLE.row(name).write(transaction, slot);
             return slot;
         });

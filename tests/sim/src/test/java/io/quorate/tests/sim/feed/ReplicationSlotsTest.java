@@ -10,14 +10,20 @@ import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.SplitConfig;
 import io.quorate.region.api.KeyRange;
+import io.quorate.sim.SimDisk;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.feed.slot.Slot;
+import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.internal.replication.ChangeStream;
 import io.quorate.sql.internal.replication.ReplicationSession;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
+import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Gateways;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +34,7 @@ import org.junit.jupiter.api.Test;
 class ReplicationSlotsTest {
     private static final String CREATE =
             "SELECT pg_create_logical_replication_slot('s', 'pgoutput')";
+    private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
     private static final String STATUS = "SELECT wal_status FROM pg_replication_slots";
 
     private static final String KINDS =
@@ -286,6 +293,88 @@ class ReplicationSlotsTest {
                         assertThat(hasKeys("rh")).as("heads are collected").isFalse();
                     }
                 });
+    }
+
+    @Test
+    void onlyARowWhoseKeyIsTakenBeforeItsTurnIsDeletedAndInserted() {
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "CREATE TABLE t (id int PRIMARY KEY, code int UNIQUE, pad text)",
+                            "ALTER TABLE t REPLICA IDENTITY FULL",
+                            "INSERT INTO t SELECT i, i, repeat('x', 6000) FROM generate_series(1, 3000) i",
+                            "CREATE PUBLICATION p FOR TABLE t",
+                            CREATE);
+                    String take = KINDS.replace("peek", "get");
+                    // The old rows exceed both work_mem and 16 MiB.
+                    run("SET work_mem = '256kB'", "UPDATE t SET code = code + 10000");
+                    assertThat(run(take)).isEqualTo("BR" + "U".repeat(3000) + "C");
+                    run(
+                            "SET work_mem = '256kB'",
+                            "UPDATE t SET code = CASE id WHEN 1 THEN 13000 WHEN 3000 THEN 10001 ELSE -code END");
+                    assertThat(run(take)).isEqualTo("BRD" + "U".repeat(2999) + "IC");
+                    run(
+                            "MERGE INTO t USING (VALUES (0, 13000), (1, 1)) s (id, code) ON t.id = s.id"
+                                    + " WHEN MATCHED THEN UPDATE SET code = s.code WHEN NOT MATCHED THEN INSERT VALUES (s.id, s.code)");
+                    assertThat(run(take)).isEqualTo("BRUIC");
+                });
+    }
+
+    @Test
+    void aSlotWithoutALimitIsLostOnlyWhenADiskRunsShort() {
+        world.run(
+                world.env(),
+                () -> {
+                    run("CREATE TABLE t (v int)", "CREATE PUBLICATION p FOR TABLE t", CREATE);
+                    run("INSERT INTO t VALUES (1)", CREATE.replace("'s'", "'current'"));
+                    assertThat(run("SHOW max_slot_keep_time")).isEqualTo("0");
+                    sleep(10);
+                    assertThat(run(KINDS)).isEqualTo("BRIC");
+
+                    SimDisk disk = world.machine(Cluster.NODES.getLast()).disk();
+                    disk.limitBytes(disk.usedBytes() * 5 / 4);
+                    sleep(5);
+                    assertThat(run(STATUS + " WHERE slot_name = 'current'")).isEqualTo("reserved");
+                    assertThat(run(STATUS + " WHERE slot_name = 's'")).isEqualTo("lost");
+                });
+    }
+
+    @Test
+    void anOlderSlotKeepsALimitOfOneDayOnlyIfThatIsStored() {
+        world.run(
+                world.env(),
+                () -> {
+                    run("SET max_slot_keep_time = '1d'", CREATE, "RESET max_slot_keep_time");
+                    sleep(3);
+                    assertThat(slots().all().getFirst().keepMillis())
+                            .as("chosen")
+                            .isEqualTo(DAY_MILLIS);
+                    assertThat(limitAfterUpgrade(2 * DAY_MILLIS)).isEqualTo(2 * DAY_MILLIS);
+                    assertThat(limitAfterUpgrade(DAY_MILLIS)).isEqualTo(Slot.NO_LIMIT);
+                    run("CREATE ROLE feeder", "ALTER ROLE feeder SET max_slot_keep_time = '24h'");
+                    assertThat(limitAfterUpgrade(DAY_MILLIS)).isEqualTo(DAY_MILLIS);
+                });
+    }
+
+    /// Stores the slot as cluster version 7 does, and returns its limit after some collections.
+    private long limitAfterUpgrade(long keepMillis) {
+        slots().update(
+                        slots().all().getFirst(),
+                        slot ->
+                                RecordCopy.of(slot)
+                                        .set(Slot::keepMillis)
+                                        .to(keepMillis)
+                                        .set(Slot::isLimitChosen)
+                                        .to(false)
+                                        .build());
+        sleep(3);
+        return slots().all().getFirst().keepMillis();
+    }
+
+    private SlotStore slots() {
+        return gateways.call(
+                random, (node, _) -> new SlotStore(new NodeTransactions(node.transactions())));
     }
 
     @Test
