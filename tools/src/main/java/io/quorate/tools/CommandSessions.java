@@ -65,12 +65,22 @@ public final class CommandSessions {
     }
 
     /// Opens a connection that also finds the tables of its [WorkloadSchema] by their names.
-    public static Connection openForWorkload(String url, Properties defaults) throws SQLException {
-        return open(() -> DriverManager.getConnection(url, defaults), optionsOf(url), true);
+    public static Connection openForWorkload(String url) throws SQLException {
+        return open(() -> DriverManager.getConnection(url), optionsOf(url), true);
     }
 
-    public static Connection openForWorkload(String url) throws SQLException {
-        return openForWorkload(url, new Properties());
+    /// Opens a connection for a workload with a schema of its own, which it creates if need be.
+    public static Connection openInSchema(String url, Properties defaults, String schema)
+            throws SQLException {
+        Connection connection = open(url, defaults);
+        try {
+            WorkloadSchema.enterOwn(connection, schema);
+            return connection;
+        } catch (SQLException failure) {
+            try (connection) {
+                throw failure;
+            }
+        }
     }
 
     private static Connection open(Opener opener, String options, boolean isForWorkload)

@@ -40,13 +40,37 @@ final class WorkloadSchema {
 
     /// Puts the schema after the built-ins in the path of a secured session, or throws 42501.
     static void enter(Connection connection, String schema) throws SQLException {
+        enter(connection, schema, ADVICE);
+    }
+
+    /// Creates the schema if it is missing, and [enters][#enter(Connection, String)] it.
+    ///
+    /// @param schema a name that needs no quotes
+    static void enterOwn(Connection connection, String schema) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            boolean exists;
+            try (ResultSet row =
+                    statement.executeQuery(
+                            "SELECT FROM pg_namespace WHERE nspname = '" + schema + "'")) {
+                exists = row.next();
+            }
+            // IF NOT EXISTS would need CREATE on the database in either case.
+            if (!exists) {
+                statement.execute("CREATE SCHEMA " + schema);
+            }
+        }
+        enter(connection, schema, "Drop the schema, or use another database.");
+    }
+
+    private static void enter(Connection connection, String schema, String advice)
+            throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(WEAKER_ROLE)) {
             query.setString(1, schema);
             try (ResultSet role = query.executeQuery()) {
                 if (role.next()) {
                     throw new SQLException(
                             "role \"%s\" can create or owns objects in schema \"%s\", so its code could run with this command's privileges. %s"
-                                    .formatted(role.getString(1), schema, ADVICE),
+                                    .formatted(role.getString(1), schema, advice),
                             "42501");
                 }
             }

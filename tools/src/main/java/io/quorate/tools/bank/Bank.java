@@ -1,5 +1,6 @@
 package io.quorate.tools.bank;
 
+import io.quorate.tools.CommandSessions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -7,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -47,6 +49,15 @@ final class Bank {
     }
 
     /// False for PostgreSQL, which has neither regions nor optimistic transactions.
+    /// Opens a connection in the bank's own schema, so that no table of a user is dropped.
+    static Connection connect(String url, Properties defaults) throws SQLException {
+        return CommandSessions.openInSchema(url, defaults, "quorate_bank");
+    }
+
+    static Connection connect(String url) throws SQLException {
+        return connect(url, new Properties());
+    }
+
     static boolean isQuorate(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT version()")) {

@@ -1,6 +1,5 @@
 package io.quorate.tools.bank;
 
-import io.quorate.tools.CommandSessions;
 import io.quorate.tools.bank.BankConfig.TransactionMode;
 import io.quorate.tools.bank.TransferLog.Fate;
 import io.quorate.tools.bank.cluster.BankCluster;
@@ -131,7 +130,7 @@ public final class BankDemo {
     }
 
     private void createBank(BankCluster cluster) throws SQLException {
-        try (Connection connection = CommandSessions.openForWorkload(cluster.urls().getFirst())) {
+        try (Connection connection = Bank.connect(cluster.urls().getFirst())) {
             isQuorate = Bank.isQuorate(connection);
             if (!isQuorate && config.modes().contains(TransactionMode.OPTIMISTIC)) {
                 throw new IllegalStateException(
@@ -304,7 +303,7 @@ public final class BankDemo {
     }
 
     private static Connection snapshot(String url) throws SQLException {
-        Connection connection = CommandSessions.openForWorkload(url);
+        Connection connection = Bank.connect(url);
         connection.setAutoCommit(false);
         connection.setReadOnly(true);
         connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);

@@ -1,6 +1,5 @@
 package io.quorate.tools.bank;
 
-import io.quorate.tools.CommandSessions;
 import io.quorate.tools.bank.BankConfig.Outage;
 import io.quorate.tools.bank.cluster.JdbcUrls;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -273,10 +272,7 @@ final class FaultSchedule implements Runnable {
         if (newest >= 0) {
             String url = nodes.urls().get(victim);
             JdbcUrls.awaitRow(
-                    url,
-                    () -> CommandSessions.openForWorkload(url),
-                    Bank.ledgerRow(newest),
-                    CAUGHT_UP_WITHIN_SECONDS);
+                    url, () -> Bank.connect(url), Bank.ledgerRow(newest), CAUGHT_UP_WITHIN_SECONDS);
         }
     }
 }

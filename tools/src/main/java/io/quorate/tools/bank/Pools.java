@@ -2,7 +2,6 @@ package io.quorate.tools.bank;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import io.quorate.tools.CommandSessions;
 import io.quorate.tools.bank.BankConfig.Isolation;
 import io.quorate.tools.bank.BankConfig.TransactionMode;
 import java.sql.Connection;
@@ -61,7 +60,7 @@ final class Pools implements AutoCloseable {
             public Connection getConnection() throws SQLException {
                 Properties defaults = new Properties();
                 defaults.setProperty("loginTimeout", Integer.toString(getLoginTimeout()));
-                return CommandSessions.openForWorkload(url, defaults);
+                return Bank.connect(url, defaults);
             }
         };
     }

@@ -72,7 +72,10 @@ final class CommandTrapsTest {
             run(0, "tpcc", "load", "--shrink=100", inOwnSchema);
             run(0, "tpcc", "run", "--clients=1", "--warm-up=0", "--transactions=30", inOwnSchema);
             run(0, "tpcc", "check", inOwnSchema);
+            Sql.execute(superuser, "CREATE TABLE work.bank_account AS SELECT 7 AS mine");
             run(0, "demo", "bank", "--seconds=1", "--workers=2", inOwnSchema);
+            assertThat(Sql.longs(superuser, "SELECT mine FROM work.bank_account"))
+                    .containsExactly(7L);
             assertThat(Traps.isSprung(owner)).isFalse();
 
             assertSprings(superuser, "SELECT * FROM quorate_table_history(NULL, NULL)");
