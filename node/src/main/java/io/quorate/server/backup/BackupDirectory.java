@@ -107,7 +107,7 @@ final class BackupDirectory {
     }
 
     /// The timestamp that a time stands for: that of a backup taken in its millisecond, or else the first of it.
-    Timestamp timestampOf(Instant time, Consumer<String> output) throws IOException {
+    Timestamp timestampOf(Instant time) throws IOException {
         long millis = time.toEpochMilli();
         Manifest covering = null;
         for (Folder folder : finished().reversed()) {
@@ -125,27 +125,23 @@ final class BackupDirectory {
         }
         Timestamp at = Timestamp.of(Math.clamp(millis, 0, Timestamp.MAX.millis()), 0);
         if (covering != null) {
-            requireWallTime(covering.clocks(), at, output);
+            requireWallTime(covering.clocks(), at);
         }
         return at;
     }
 
-    private static void requireWallTime(
-            @Nullable ClockHistory clocks, Timestamp at, Consumer<String> output) {
-        if (clocks == null) {
-            output.accept(
-                    "warning: this backup has no clock history. If its cluster had been stopped, its times lag behind"
-                            + " the wall clock for twice as long as the stop, and a later state is restored");
-            return;
-        }
-        ClockHistory.Period skew = clocks.skewAt(at.millis());
-        if (skew != null) {
+    private static void requireWallTime(@Nullable ClockHistory clocks, Timestamp at) {
+        ClockHistory.Period skew = clocks == null ? null : clocks.skewAt(at.millis());
+        if (clocks == null || skew != null) {
             throw new QuorateException(
                             ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
                             Progress.time(at) + " cannot be mapped to a timestamp")
-                    .withDetail(skew.explanation())
+                    .withDetail(
+                            skew != null
+                                    ? skew.explanation()
+                                    : "The backup has no clock history. After a stop of its cluster, its times lagged behind the wall clock, so a later state could be restored.")
                     .withHint(
-                            "Choose another time, or give --time a timestamp, such as a value of txid_current()."
+                            "Choose another time, such as that of a backup, or give --time a timestamp, such as a value of txid_current()."
                                     + " By the oracle's clock this time is "
                                     + at.value()
                                     + ".");

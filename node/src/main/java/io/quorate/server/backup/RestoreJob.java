@@ -51,7 +51,7 @@ public final class RestoreJob {
 
     /// The timestamp that a restore to this time uses. Throws if the oracle's time was not the wall time then.
     public Timestamp timestampOf(Instant time) throws IOException {
-        return directory.timestampOf(time, context.output());
+        return directory.timestampOf(time);
     }
 
     /// Verifies what a restore would read, without a cluster.

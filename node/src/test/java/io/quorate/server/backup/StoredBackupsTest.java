@@ -32,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +60,17 @@ final class StoredBackupsTest {
     private long lastId;
     private long cluster = OWN;
     @Parameter BackupFormat format;
+
+    @Test
+    void aBackupWithoutAClockHistoryRestoresOnlyToItsOwnTime() throws IOException {
+        StoredBackup newest = write(location(), write(location(), null, 1, 1), 3, 1);
+        BackupDirectory directory = new BackupDirectory(location());
+
+        assertThat(directory.timestampOf(Instant.ofEpochSecond(180)))
+                .isEqualTo(newest.manifest().at());
+        assertThatThrownBy(() -> directory.timestampOf(Instant.ofEpochSecond(120)))
+                .hasMessageEndingWith("cannot be mapped to a timestamp");
+    }
 
     @Test
     void encryptedPagesAreReadWithAnyListedKeyAndOnlyWithIt() throws IOException {
