@@ -685,7 +685,7 @@ public final class DdlExecutor {
         truncate(statement, true, session);
     }
 
-    /// Ignores foreign keys, as a subscription does for every change.
+    /// Truncates only the named tables, for a subscription, which checks the foreign keys itself.
     public void truncateOnly(ObjectStatement.Truncate statement, DdlSession session) {
         truncate(statement, false, session);
     }

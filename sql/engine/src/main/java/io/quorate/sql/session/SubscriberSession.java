@@ -19,6 +19,7 @@ import io.quorate.sql.ddl.schema.SchemaLoads;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
+import io.quorate.sql.ddl.table.ForeignKeys;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.replica.ChangeBatch;
 import io.quorate.sql.exec.replica.RemoteTable;
@@ -46,6 +47,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -218,7 +220,11 @@ public final class SubscriberSession implements AutoCloseable {
     }
 
     /// Truncates tables together. If several owners have triggers among them, those run without privileges.
-    public void truncate(List<SubscribedTable> targets, boolean restartsIdentity) {
+    ///
+    /// @param followed the oids of all subscribed tables that the publisher has truncated. One whose
+    ///     copy is newer is no target, and may refer to rows that are yet to arrive
+    public void truncate(
+            List<SubscribedTable> targets, Set<Long> followed, boolean restartsIdentity) {
         List<Long> owners =
                 targets.stream()
                         .filter(SubscribedTable::runsCode)
@@ -249,6 +255,12 @@ public final class SubscriberSession implements AutoCloseable {
                                                     new ObjectStatement.Truncate(
                                                             tables, restartsIdentity, false, 0),
                                                     ddl));
+                    ForeignKeys.requireNoOrphans(
+                            targets.stream()
+                                    .map(target -> target.in(ddl.changes().known()))
+                                    .toList(),
+                            followed,
+                            ddl);
                 });
         endStatement();
     }

@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Applies a stream. Each local transaction holds a batch of whole transactions of the publisher, and the position after them.
@@ -141,7 +143,17 @@ final class Applier {
                 truncate.tables().stream().map(this::targetOf).filter(Objects::nonNull).toList();
         if (!tables.isEmpty()) {
             pending.flush();
-            session.truncate(tables, truncate.restartsIdentity());
+            Set<Long> followed =
+                    truncate.tables().stream()
+                            .map(remote ->
+                                    PublisherCommands.target(
+                                                    remote.schema(),
+                                                    remote.name(),
+                                                    session.schema())
+                                            .oid())
+                            .filter(copies::containsKey)
+                            .collect(Collectors.toSet());
+            session.truncate(tables, followed, truncate.restartsIdentity());
             open().truncates = true;
             sequences.forget();
         }

@@ -39,6 +39,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -368,6 +369,41 @@ public final class ForeignKeys {
                             schema));
         }
         return tables;
+    }
+
+    /// Throws 0A000 if a row still refers to one of these tables, which a subscription has truncated.
+    ///
+    /// @param exempt the oids of the tables whose rows, and whose partitions' rows, are not checked
+    public static void requireNoOrphans(
+            List<TableDescriptor> truncated, Set<Long> exempt, DdlSession session) {
+        Schema schema = session.changes().known();
+        List<TableDescriptor> emptied =
+                truncated.stream()
+                        .flatMap(each -> Hierarchy.withPartitions(each, schema).stream())
+                        .toList();
+        for (Schema.Reference reference : around(emptied, schema)) {
+            TableDescriptor table = reference.table();
+            if (Hierarchy.lineage(table, schema).stream()
+                    .anyMatch(each -> exempt.contains(each.oid()))) {
+                continue;
+            }
+            TableDescriptor target =
+                    Check.present(
+                            schema.table(reference.key().referencedTable()), "it is referenced");
+            if (session.firstRow(table.oid(), orphans(reference.key(), table, target, schema))
+                    != null) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "cannot truncate a table referenced in a foreign key constraint")
+                        .withDetail(
+                                "Table \"%s\" references \"%s\"."
+                                        .formatted(table.name(), target.name()))
+                        .withHint(
+                                "Delete the referring rows, or drop foreign key \""
+                                        + reference.key().name()
+                                        + "\".");
+            }
+        }
     }
 
     /// 23503 where a row refers to nothing, unless the key is NOT ENFORCED.

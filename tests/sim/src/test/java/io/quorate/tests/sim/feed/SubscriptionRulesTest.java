@@ -72,6 +72,25 @@ class SubscriptionRulesTest {
     }
 
     @Test
+    void aTruncateThatWouldLeaveOrphansStops() {
+        run(() -> {
+            source.execute("INSERT INTO t VALUES (1)");
+            target.execute(SUBSCRIBE);
+            awaitApplied(source, target);
+            FeedWorkload.script(
+                    target,
+                    "CREATE TABLE own (k int REFERENCES t); INSERT INTO own VALUES (1), (NULL)");
+            source.execute("TRUNCATE t");
+            await(target, "SELECT state = 'failing' AND error_code = '0A000'" + STATUS);
+            assertThat(text(target, "SELECT count(*) FROM t")).isEqualTo("1");
+
+            target.execute("DELETE FROM own WHERE k = 1");
+            awaitApplied(source, target);
+            assertThat(text(target, "SELECT count(*) FROM t")).isEqualTo("0");
+        });
+    }
+
+    @Test
     void aKeptLongValueIsSentOnlyWhereTheSubscriberNeedsIt() {
         run(() -> {
             String tables =
