@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.backfill;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
@@ -9,9 +10,11 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.largeobject.LargeObjectStore;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the `reg…` values in copied tables, whose rows were copied as bytes and still have the oids of the source.
-/// A table is rewritten only if one of its values changes. A value of type `oid` may be any number, so it only causes a warning.
+/// A table is rewritten only if one of its values changes. A value of type `oid` may be any
+/// number, so it is never changed. The copy fails if a value would be left naming the wrong object.
 public final class StoredOids {
     private static final long FIRST_USER_OID = 16_384;
 
@@ -44,6 +48,9 @@ public final class StoredOids {
 
     private final Mapping mapping;
     private final DdlSession session;
+
+    /// The oids that both a renumbered object and a large object have.
+    private final Set<Long> largeObjects = new HashSet<>();
 
     @FunctionalInterface
     public interface Mapping {
@@ -87,16 +94,14 @@ public final class StoredOids {
         }
         Set<ColumnDescriptor> changed = new LinkedHashSet<>();
         Set<ColumnDescriptor> dangling = new LinkedHashSet<>();
-        Set<ColumnDescriptor> plain = new LinkedHashSet<>();
+
         Backfill.forEachRow(
                 table,
                 session.changes(),
                 row -> {
                     for (ColumnDescriptor column : columns) {
                         Object value = row[table.positionOf(column.id())];
-                        if (namesRenumberedObject(column.type(), value)) {
-                            plain.add(column);
-                        }
+                        requireNoRenumberedObject(value, column, table);
                         translated(
                                 TYPES,
                                 column.type(),
@@ -104,6 +109,7 @@ public final class StoredOids {
                                 old -> {
                                     Long oid = mapping.newOid(old);
                                     if (oid == null) {
+                                        requireUnused(old, column, table);
                                         dangling.add(column);
                                     } else if (oid != old) {
                                         changed.add(column);
@@ -112,18 +118,17 @@ public final class StoredOids {
                                 });
                     }
                 });
-        dangling.forEach(
-                column -> warn(column, table, "has OIDs of objects that do not exist here"));
-        plain.forEach(column ->
-                warn(
+        dangling.forEach(column ->
+                session.warn(
+                        "01000",
+                        describe(column, table) + " has OIDs of objects that do not exist here"));
+        for (ColumnDescriptor column : changed) {
+            if (isInPartitionKey(column, table)) {
+                throw refusal(
                         column,
                         table,
-                        "keeps OIDs that the copied objects no longer have; use a type such as regclass"));
-
-        for (ColumnDescriptor column : List.copyOf(changed)) {
-            if (isInPartitionKey(column, table)) {
-                warn(column, table, "keeps its old OIDs, since it is in a partition key");
-                changed.remove(column);
+                        "The column is in a partition key.",
+                        "Partition the original by the names as text.");
             }
         }
         if (!changed.isEmpty()) {
@@ -131,21 +136,51 @@ public final class StoredOids {
         }
     }
 
-    /// Whether a value has an `oid` of an object that has another one now.
-    private boolean namesRenumberedObject(SqlType type, @Nullable Object value) {
-        boolean[] isFound = {false};
+    /// Throws if a value has an `oid` of an object that has another one now. Large objects keep
+    /// their oids, which a user may have chosen, so the number of one stands for that object.
+    private void requireNoRenumberedObject(
+            @Nullable Object value, ColumnDescriptor column, TableDescriptor table) {
         translated(
                 PLAIN_OID,
-                type,
+                column.type(),
                 value,
                 old -> {
-                    isFound[0] |= !Objects.requireNonNullElse(mapping.newOid(old), old).equals(old);
+                    Long oid = mapping.newOid(old);
+                    if (oid != null && oid != old && !isLargeObject(old)) {
+                        throw refusal(
+                                column,
+                                table,
+                                "The value %d is the OID of an object that gets another one."
+                                        .formatted(old),
+                                "Change the original's column to a type such as regclass, which is translated, or to bigint.");
+                    }
                     return null;
                 });
-        return isFound[0];
     }
 
-    /// The rows matter more than their oids, so they stay as they are if their index entries cannot be computed.
+    private boolean isLargeObject(long oid) {
+        return largeObjects.contains(oid)
+                || (new LargeObjectStore(
+                                                session.changes().transaction(),
+                                                session.changes().known().databaseOid())
+                                        .find(oid)
+                                != null
+                        && largeObjects.add(oid));
+    }
+
+    /// Throws if the oid of a missing object belongs to an unrelated one in this cluster.
+    private void requireUnused(long oid, ColumnDescriptor column, TableDescriptor table) {
+        Schema live = session.changes().known();
+        if (live.holderOf(oid) != null || live.role(oid) != null) {
+            throw refusal(
+                    column,
+                    table,
+                    "The value %d names an object that is missing, and would name another here."
+                            .formatted(oid),
+                    "Create or restore that object first.");
+        }
+    }
+
     private void rewrite(TableDescriptor table, Set<ColumnDescriptor> columns) {
         Consumer<@Nullable Object[]> translate =
                 row -> {
@@ -163,10 +198,11 @@ public final class StoredOids {
             if (!EXPRESSION_ERRORS.contains(error.sqlState().substring(0, 2))) {
                 throw error;
             }
-            String problem =
-                    "keeps its old OIDs, since an index expression fails: " + error.message();
-            columns.forEach(column -> warn(column, table, problem));
-            return;
+            throw refusal(
+                    columns.iterator().next(),
+                    table,
+                    "An index expression fails: " + error.message(),
+                    "Drop that index from the original, or give its function a search_path.");
         }
         TableRewrites.changeValues(table, translate, session);
     }
@@ -211,9 +247,18 @@ public final class StoredOids {
                 .anyMatch(key -> StoredExpressions.namesColumn(key, column.name()));
     }
 
-    private void warn(ColumnDescriptor column, TableDescriptor table, String problem) {
-        session.warn(
-                "01000",
-                "column \"%s\" of table \"%s\" %s".formatted(column.name(), table.name(), problem));
+    private static QuorateException refusal(
+            ColumnDescriptor column, TableDescriptor table, String detail, String remedy) {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "cannot copy the OIDs in " + describe(column, table))
+                .withDetail(detail)
+                .withHint(
+                        remedy
+                                + " A restore of a whole backup and FLASHBACK ... TO BEFORE DROP keep all OIDs.");
+    }
+
+    private static String describe(ColumnDescriptor column, TableDescriptor table) {
+        return "column \"%s\" of table \"%s\"".formatted(column.name(), table.name());
     }
 }

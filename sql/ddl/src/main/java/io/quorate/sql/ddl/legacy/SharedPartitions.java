@@ -1,5 +1,7 @@
 package io.quorate.sql.ddl.legacy;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
@@ -98,15 +100,18 @@ public final class SharedPartitions {
         return hasConverted;
     }
 
-    /// Warns of the partitions in a restored schema whose tables are not restored.
-    public static void warnIfLeftOut(
-            String schema, Set<Long> restored, Schema past, DdlSession session) {
+    /// Throws 55000 if a restored schema has a partition whose table is not restored.
+    public static void requireNoneLeftOut(String schema, Set<Long> restored, Schema past) {
         for (TablePart part : past.parts()) {
             if (part.schema().equals(schema) && !restored.contains(part.table().oid())) {
-                session.warn(
-                        "01000",
-                        "partition \"%s\" is stored in table \"%s\", and is not restored"
-                                .formatted(part.name(), part.table().name()));
+                throw new QuorateException(
+                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "partition \"%s\" is stored in table \"%s\", which is not restored"
+                                        .formatted(part.name(), part.table().name()))
+                        .withHint(
+                                "Also restore schema \""
+                                        + part.table().schema()
+                                        + "\", or the whole database.");
             }
         }
     }

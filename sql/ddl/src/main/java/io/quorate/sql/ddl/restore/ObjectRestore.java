@@ -174,6 +174,7 @@ public final class ObjectRestore {
         }
         foreignKeys.validate(own.tables().values(), numbers);
         recompute(own.tables().values(), numbers);
+        RestoredReplication.logRows(tables.values(), keepsIds, session);
         StoredStems.warn(tables.values(), past.database().valuesVersion(), session);
         // Only now, so that the restore runs the former owner's code as that role.
         if (closesTables) {
@@ -235,7 +236,8 @@ public final class ObjectRestore {
             if (isCopyOfSchema || hasOriginal.test(member)) {
                 table = links.isolated(table);
             }
-            own = own.with(foreignKeys.resolve(roles.withPolicyRoles(table)));
+            foreignKeys.resolve(table);
+            own = own.with(roles.withPolicyRoles(table));
             for (SequenceDescriptor sequence : past.sequencesOf(table.oid())) {
                 if (!keepsIds || live.sequence(sequence.oid()) == null) {
                     own = own.with(sequence);

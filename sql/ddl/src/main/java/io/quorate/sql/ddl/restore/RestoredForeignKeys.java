@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.restore;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
@@ -18,7 +19,6 @@ import io.quorate.sql.ddl.table.ForeignKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,8 +27,11 @@ import java.util.TreeMap;
 /// The foreign keys from restored tables to live ones, whose rows may have changed since.
 ///
 /// They come back NOT VALID, which needs no look at any row. A partitioned table cannot have such a key, so its keys are
-/// checked at once. A key that cannot come back is left out with a warning, since the rows matter more.
+/// checked at once. A key that cannot come back fails the restore.
 final class RestoredForeignKeys {
+    private static final String WHOLE_DATABASE =
+            "Restore a copy of the whole database, and take the rows from there.";
+
     private final Schema past;
     private final Counterparts counterparts;
     private final Set<Long> restored;
@@ -45,42 +48,61 @@ final class RestoredForeignKeys {
         this.session = session;
     }
 
-    /// The table without its keys that lead nowhere now.
-    TableDescriptor resolve(TableDescriptor table) {
-        List<ForeignKeyDescriptor> kept = new ArrayList<>();
+    /// Finds the live targets of a table's keys, or throws.
+    void resolve(TableDescriptor table) {
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
-            if (restored.contains(key.referencedTable()) || findTarget(key, table)) {
-                kept.add(key);
+            if (!restored.contains(key.referencedTable())) {
+                findTarget(key, table);
             }
         }
-        return table.withForeignKeys(kept);
     }
 
-    private boolean findTarget(ForeignKeyDescriptor key, TableDescriptor table) {
+    private void findTarget(ForeignKeyDescriptor key, TableDescriptor table) {
         TableDescriptor old =
                 Check.present(past.table(key.referencedTable()), "a key has a target");
         String target = "table \"" + old.name() + "\"";
         if (!(counterparts.of(old) instanceof TableDescriptor now) || now.query() != null) {
-            return leaveOut(key, table, target + " does not exist");
+            throw refusal(
+                    key,
+                    table,
+                    target + " does not exist",
+                    "Restore both tables together, or first create a table of that name with the referenced key.");
+        }
+        if (now.isUnlogged() && !table.isUnlogged()) {
+            throw refusal(
+                    key,
+                    table,
+                    target + " is unlogged",
+                    "Run ALTER TABLE ... SET LOGGED on it first.");
         }
         Map<Integer, Integer> columns = new HashMap<>();
         for (int id : key.referencedColumnIds()) {
             ColumnDescriptor column = counterparts.columnOf(now, old, id);
             if (column == null) {
-                return leaveOut(
-                        key, table, "the referenced columns of " + target + " have changed");
+                throw refusal(
+                        key,
+                        table,
+                        "the referenced columns of " + target + " have changed",
+                        WHOLE_DATABASE);
             }
             if (!session.principal()
                     .hasOnColumn(
                             RightsDescriptor.Right.REFERENCES, Securable.of(now), column.id())) {
-                return leaveOut(key, table, "permission denied for " + target);
+                throw Principal.refusal("permission denied for table " + now.name())
+                        .withDetail(
+                                "Foreign key \"%s\" of table \"%s\" needs REFERENCES on it."
+                                        .formatted(key.name(), table.name()));
             }
             columns.put(id, column.id());
         }
         IndexDescriptor index =
                 ForeignKeys.findKey(now, List.copyOf(columns.values()), counterparts.live(), false);
         if (index == null) {
-            return leaveOut(key, table, "the referenced columns of " + target + " are not unique");
+            throw refusal(
+                    key,
+                    table,
+                    "the referenced columns of " + target + " are not unique",
+                    "Add a unique constraint first.");
         }
         outward.put(
                 key.oid(),
@@ -88,22 +110,20 @@ final class RestoredForeignKeys {
                         now.oid(),
                         index.oid(),
                         id -> Check.present(columns.get(id), "it was found")));
-        return true;
     }
 
-    private boolean leaveOut(ForeignKeyDescriptor key, TableDescriptor table, String reason) {
-        if (table.inheritance().originOf(key.oid()) == 0) {
-            session.warn(
-                    "01000",
-                    "foreign key \"%s\" of table \"%s\" is not restored: %s"
-                            .formatted(key.name(), table.name(), reason));
-        }
-        return false;
+    private static QuorateException refusal(
+            ForeignKeyDescriptor key, TableDescriptor table, String reason, String remedy) {
+        return new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "cannot restore foreign key \"%s\" of table \"%s\": %s"
+                                .formatted(key.name(), table.name(), reason))
+                .withHint(remedy);
     }
 
     /// Points the keys of a renumbered table at the live tables.
     ///
-    /// @param old as [#resolve] returned it
+    /// @param old as it was given to [#resolve]
     TableDescriptor connect(TableDescriptor old, TableDescriptor renumbered) {
         List<ForeignKeyDescriptor> keys = new ArrayList<>(renumbered.foreignKeys());
         for (int i = 0; i < keys.size(); i++) {
@@ -142,50 +162,32 @@ final class RestoredForeignKeys {
 
     /// Once the tables are stored with their rows: checks the keys of partitioned ones.
     ///
-    /// @param tables as [#resolve] returned them
+    /// @param tables as they were given to [#resolve]
     void validate(Collection<TableDescriptor> tables, Renumbering numbers) {
         for (TableDescriptor old : tables) {
             for (ForeignKeyDescriptor key : old.foreignKeys()) {
                 if (outward.containsKey(key.oid())
                         && isOfPartitioned(key, old)
-                        && old.inheritance().originOf(key.oid()) == 0) {
-                    validateOrRemove(stored(numbers.id(old.oid())), numbers.id(key.oid()));
+                        && !old.isPartitioned()) {
+                    validate(stored(numbers.id(old.oid())), numbers.id(key.oid()));
                 }
             }
         }
     }
 
-    private void validateOrRemove(TableDescriptor root, long keyOid) {
-        List<Schema.Reference> copies = new ArrayList<>();
-        Set<Long> oids = new HashSet<>(Set.of(keyOid));
-        for (TableDescriptor table : Hierarchy.withPartitions(root, session.changes().known())) {
-            for (ForeignKeyDescriptor key : table.foreignKeys()) {
-                if (key.oid() == keyOid || oids.contains(table.inheritance().originOf(key.oid()))) {
-                    oids.add(key.oid());
-                    copies.add(new Schema.Reference(table, key));
-                }
-            }
-        }
+    private void validate(TableDescriptor table, long keyOid) {
+        ForeignKeyDescriptor key =
+                table.foreignKeys().stream()
+                        .filter(each -> each.oid() == keyOid)
+                        .findAny()
+                        .orElseThrow();
         try {
-            for (Schema.Reference copy : copies) {
-                if (!copy.table().isPartitioned()) {
-                    ForeignKeys.validate(
-                            copy.key(),
-                            copy.table(),
-                            stored(copy.key().referencedTable()),
-                            session);
-                }
-            }
+            ForeignKeys.validate(key, table, stored(key.referencedTable()), session);
         } catch (QuorateException error) {
-            if (error.code() != ErrorCode.FOREIGN_KEY_VIOLATION) {
-                throw error;
-            }
-            leaveOut(copies.getFirst().key(), root, "a row refers to one that no longer exists");
-            for (Schema.Reference copy : copies) {
-                List<ForeignKeyDescriptor> keys = new ArrayList<>(copy.table().foreignKeys());
-                keys.remove(copy.key());
-                session.changes().put(copy.table().withForeignKeys(keys));
-            }
+            throw error.code() == ErrorCode.FOREIGN_KEY_VIOLATION
+                    ? error.withHint(
+                            "A partitioned table cannot have a NOT VALID key. Bring the referenced rows back first, or restore a copy of the whole database.")
+                    : error;
         }
     }
 

@@ -6,15 +6,20 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Replication.Identity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.table.TableChanges;
+import io.quorate.sql.feed.log.TableCapture;
+import java.util.Collection;
+import java.util.List;
 
-/// What restored tables mean to logical replication, which logs none of their rows.
+/// Gives restored tables their replica identities, and streams the rows of published ones.
 final class RestoredReplication {
     private RestoredReplication() {}
 
-    /// Gives a restored table its replica identity, and warns where consumers will differ from it.
+    /// Gives a restored table its replica identity.
     static void follow(TableDescriptor old, Schema past, Renumbering numbers, DdlSession session) {
         SchemaTransaction changes = session.changes();
         long oid = numbers.id(old.oid());
@@ -40,7 +45,30 @@ final class RestoredReplication {
         } else if (live.replication().isCapturing()) {
             // A transaction from before the drop may have a schema in which nothing is logged.
             changes.put(table.compatibleWith(table).withoutOlderWriters());
-            session.warn("01000", name + " is published, but its restored rows are not streamed");
+        }
+    }
+
+    /// Logs the rows of the published tables as insertions, as CREATE TABLE AS does.
+    ///
+    /// @param wereDropped whether consumers may still have the rows, so that a TRUNCATE comes first
+    static void logRows(
+            Collection<TableDescriptor> restored, boolean wereDropped, DdlSession session) {
+        Schema live = session.changes().known();
+        if (!live.replication().isCapturing()) {
+            return;
+        }
+        List<TableDescriptor> tables =
+                restored.stream()
+                        .map(each -> TableChanges.current(session.changes(), each))
+                        .toList();
+        if (wereDropped) {
+            session.captured().truncated(tables, live, false, false);
+        }
+        for (TableDescriptor table : tables) {
+            TableCapture capture = session.captured().of(table, live, session.format()::names);
+            if (capture != null && !table.isPartitioned()) {
+                Backfill.forEachRow(table, session.changes(), capture::inserted);
+            }
         }
     }
 

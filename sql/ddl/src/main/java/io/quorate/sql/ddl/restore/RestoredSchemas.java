@@ -24,8 +24,7 @@ record RestoredSchemas(Schema past, Schema live, RestoredRoles roles, DdlSession
         Map<Long, Long> oids = new TreeMap<>();
         for (RestoreSet.WholeSchema schema : set.schemas()) {
             oids.put(schema.old().oid(), put(schema, keepsIds, isPrivate));
-            SharedPartitions.warnIfLeftOut(
-                    schema.old().name(), set.members().keySet(), past, session);
+            SharedPartitions.requireNoneLeftOut(schema.old().name(), set.members().keySet(), past);
         }
         for (RestoreSet.Member member : set.members().values()) {
             String target = member.root().newSchema();

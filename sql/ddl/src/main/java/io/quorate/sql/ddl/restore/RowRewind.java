@@ -181,10 +181,9 @@ final class RowRewind {
         }
         if (table.primary().storage() != old.primary().storage()
                 && CatalogStore.clusterVersion(past.reader()) < USING_RECORDED_SINCE) {
-            session.warn(
-                    "01000",
-                    "table \"%s\" was rewritten or truncated since; a USING clause from before the upgrade is not applied to the restored rows"
-                            .formatted(table.name()));
+            throw changedSince("the storage of table \"" + table.name() + "\" has")
+                    .withDetail(
+                            "The release of that time did not record whether a USING clause converted its values.");
         }
     }
 

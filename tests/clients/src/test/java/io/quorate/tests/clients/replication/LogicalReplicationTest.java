@@ -140,6 +140,23 @@ class LogicalReplicationTest {
     }
 
     @Test
+    void manyChangedKeysAreAllSentAsUpdates() throws SQLException {
+        try (Connection writer = open()) {
+            Rows.execute(
+                    writer,
+                    "CREATE TABLE item (id int PRIMARY KEY, code int UNIQUE); INSERT INTO item SELECT i, i FROM generate_series(1, 60000) i",
+                    "CREATE PUBLICATION items FOR TABLE item",
+                    "SELECT pg_create_logical_replication_slot('items', 'pgoutput', true)",
+                    "UPDATE item SET code = code + 1000000");
+            assertThat(
+                            Rows.query(
+                                    writer,
+                                    "SELECT count(*) FROM pg_logical_slot_get_binary_changes('items', NULL, NULL, 'proto_version', '1', 'publication_names', 'items') WHERE get_byte(data, 0) = ascii('U')"))
+                    .containsExactly("60000");
+        }
+    }
+
+    @Test
     void aRunningStreamFollowsTheNameWhenPublicationsExchangeTheirs() throws SQLException {
         try (Connection writer = open();
                 Connection consumer = replicate(1, "quorate")) {

@@ -33,16 +33,9 @@ class PartialRestoreTest {
             CREATE VIEW constants AS SELECT '{folded,now}'::regproc[]::text || '(about,s,)'::about::text AS names
             CREATE TABLE link (rel regclass REFERENCES page)
             INSERT INTO link VALUES ('page')
-            CREATE TABLE parted (rel regclass) PARTITION BY LIST (rel)
-            CREATE TABLE parted_all PARTITION OF parted DEFAULT
-            INSERT INTO parted VALUES ('page')
             CREATE TABLE step AS SELECT 1 AS n
             CREATE FUNCTION stepped(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 + n FROM step'
             CREATE INDEX ON link (stepped(num_nulls(rel)))
-            CREATE TABLE s.hidden AS SELECT 1 AS n, 'page'::regclass AS rel
-            SET LOCAL search_path = s
-            CREATE FUNCTION on_path(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 FROM hidden'
-            CREATE INDEX ON hidden (on_path(n))
             """;
 
     @TempDir private Path directory = Path.of("");
@@ -121,14 +114,14 @@ class PartialRestoreTest {
                 assertNamesAreKept(source, "made");
                 assertThat(source.sql(0, "made", "TABLE constants"))
                         .containsExactly("{folded,now}(about,s,)");
-                assertThat(source.sql(0, "made", "ADMIN CHECK TABLE link; SELECT n FROM s.hidden"))
-                        .containsExactly("1");
                 assertThat(
                                 source.sql(
                                         0,
-                                        "copy",
-                                        "SELECT count(*) FROM parted; SELECT rel::text FROM link"))
-                        .containsExactly("1", "page");
+                                        "made",
+                                        "ADMIN CHECK TABLE link; SELECT count(*) FROM link"))
+                        .containsExactly("1");
+                assertThat(source.sql(0, "copy", "SELECT rel::text FROM link"))
+                        .containsExactly("page");
                 return true;
             });
         }
@@ -137,6 +130,45 @@ class PartialRestoreTest {
                 target.sql("CREATE TABLE takes_oids (id serial); " + NAMED);
                 target.restorePart(directory, null, new Selection(FIRST, "page", null, null));
                 assertNamesAreKept(target, FIRST);
+                return true;
+            });
+        }
+    }
+
+    @Test
+    void aTableIsRefusedRatherThanRestoredWithWrongOidsOrWithoutItsKey() {
+        try (BackupCluster cluster = new BackupCluster(1, 0)) {
+            cluster.client(() -> {
+                cluster.sql(
+                        """
+                        CREATE TABLE audit (relid oid); INSERT INTO audit VALUES ('audit'::regclass); \
+                        CREATE TABLE parted (rel regclass) PARTITION BY HASH (rel); \
+                        CREATE TABLE part PARTITION OF parted FOR VALUES WITH (MODULUS 1, REMAINDER 0); \
+                        INSERT INTO parted VALUES ('parted'); \
+                        CREATE FUNCTION checked(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1'; \
+                        CREATE TABLE indexed AS SELECT 0 AS n, 0::regclass AS rel; \
+                        UPDATE indexed SET rel = 'indexed'; CREATE INDEX ON indexed (checked(n)); \
+                        CREATE TABLE team (id int PRIMARY KEY); CREATE TABLE member (team int REFERENCES team)\
+                        """);
+                cluster.backup(directory, false, Duration.ZERO);
+                assertRefused(
+                        cluster, new Selection(FIRST, null, "copy", null), "cannot copy the OIDs");
+                cluster.sql(
+                        "DROP TABLE audit, parted, indexed, team, member; CREATE OR REPLACE FUNCTION checked(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 1 / $1'");
+                for (String table : List.of("audit", "parted", "indexed")) {
+                    assertRefused(
+                            cluster,
+                            new Selection(FIRST, table, null, null),
+                            "cannot copy the OIDs");
+                }
+                Selection member = new Selection(FIRST, "member", null, null);
+                assertRefused(cluster, member, "table \"team\" does not exist");
+                cluster.sql("CREATE UNLOGGED TABLE team (id int PRIMARY KEY)");
+                assertRefused(cluster, member, "is unlogged");
+                cluster.sql("ALTER TABLE team SET LOGGED");
+                cluster.restorePart(directory, null, member);
+                assertThat(cluster.sql("SELECT conname FROM pg_constraint WHERE contype = 'f'"))
+                        .containsExactly("member_team_fkey");
                 return true;
             });
         }
@@ -285,6 +317,7 @@ class PartialRestoreTest {
                 .containsExactly("true", "60");
 
         cluster.sql("CREATE SCHEMA shop; CREATE TYPE shop.state AS ENUM ('paid', 'new')");
+        cluster.sql("CREATE TABLE shop.customer (id int PRIMARY KEY)");
         assertRefused(
                 cluster,
                 new Selection(FIRST, "shop.orders", null, null),

@@ -63,16 +63,17 @@ class FlashbackTest {
 
         other.run(
                 "SET ROLE keeper; DROP TABLE shop.orders, shop.visit; DELETE FROM shop.customer WHERE id = 2");
-        other.run("BEGIN; FLASHBACK TABLE shop.orders, shop.visit TO BEFORE DROP");
+        assertThat(other.ask("FLASHBACK TABLE shop.visit TO BEFORE DROP")).isEqualTo("ERROR 23503");
+        other.run("BEGIN; FLASHBACK TABLE shop.orders TO BEFORE DROP");
         assertThat(other.ask(ShopSchema.INSERT)).isEqualTo("t");
         other.run("COMMIT");
-        assertThat(other.notices())
-                .anyMatch(each -> each.contains("\"orders\" is NOT VALID"))
-                .anyMatch(each -> each.contains("\"visit\" is not restored"));
+        assertThat(other.notices()).anyMatch(each -> each.contains("\"orders\" is NOT VALID"));
         assertThat(admin.ask("DELETE FROM shop.customer WHERE id = 1")).isEqualTo("ERROR 23503");
         assertThat(admin.ask("ALTER TABLE shop.orders VALIDATE CONSTRAINT orders_customer_fkey"))
                 .isEqualTo("ERROR 23503");
 
+        admin.run(
+                "INSERT INTO shop.customer VALUES (2, 'bob'); FLASHBACK TABLE shop.visit TO BEFORE DROP");
         admin.run("DROP TABLE shop.visit_early; FLASHBACK TABLE shop.visit_early TO BEFORE DROP");
         assertThat(other.ask("SELECT count(*) FROM shop.visit")).isEqualTo("11");
         admin.run(

@@ -45,7 +45,7 @@ class DatabasesTest {
     }
 
     @Test
-    void aCopyNamesTheOidColumnsThatStillReferToTheTemplate() {
+    void aCopyIsRefusedIfAnOidColumnWouldStillReferToTheTemplate() {
         admin.run("CREATE DATABASE a; CREATE ROLE someone");
         Scenario.Connection a = cluster.connect(2, "a");
         a.run(
@@ -53,17 +53,22 @@ class DatabasesTest {
                 CREATE TABLE t (one oid, many oid[], named regclass, large oid, builtin oid, role oid); \
                 INSERT INTO t VALUES ('t'::regclass, ARRAY['t'::regclass::oid], 't', lo_create(0), 'pg_class'::regclass, 'someone'::regrole)\
                 """);
-        String before = a.query("SELECT one, many, large FROM t");
+        for (String column : List.of("one", "many")) {
+            a.disconnect();
+            assertThat(admin.query("CREATE DATABASE b TEMPLATE a")).isEqualTo("ERROR 0A000");
+            a = cluster.connect(2, "a");
+            a.run("UPDATE t SET " + column + " = NULL");
+        }
+        // A large object may have the number of a table.
+        a.run("UPDATE t SET one = lo_create('t'::regclass)");
+        String before = a.query("SELECT one, large, builtin, role FROM t");
         a.disconnect();
-        admin.takeNotices();
 
         admin.run("CREATE DATABASE b TEMPLATE a");
 
-        String warning =
-                "column \"%s\" of table \"t\" keeps OIDs that the copied objects no longer have; use a type such as regclass";
-        assertThat(admin.takeNotices())
-                .containsExactly(warning.formatted("one"), warning.formatted("many"));
-        assertThat(cluster.connect(2, "b").query("SELECT one, many, large, named::text FROM t"))
+        assertThat(
+                        cluster.connect(2, "b")
+                                .query("SELECT one, large, builtin, role, named::text FROM t"))
                 .isEqualTo(before + "|t");
     }
 
