@@ -133,9 +133,6 @@ public final class DefinitionBinder {
         ColumnDescriptor column =
                 new ColumnDescriptor(
                         1, name, type, false, null, ColumnDescriptor.Identity.NONE, null);
-        Binding checking = binding(null);
-        checking.asNewDefinition(
-                () -> new TableExpressions(checking).defaultOf(expression, column));
         ColumnDescriptor unmodified =
                 type.kind() == TypeKind.INTERVAL ? column : column.withType(type.withTypmod(-1));
         return store(

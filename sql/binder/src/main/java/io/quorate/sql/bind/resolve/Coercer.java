@@ -125,14 +125,26 @@ public final class Coercer {
             return null;
         }
         if (expr instanceof Constant constant && isUnknown(expr)) {
-            Constant typed =
-                    new Constant(
-                            Errors.at(
-                                    position,
-                                    () ->
-                                            coercion.apply(
-                                                    constant.value(), binding.context().format())),
-                            type);
+            Constant typed;
+            try {
+                typed =
+                        new Constant(
+                                Errors.at(
+                                        position,
+                                        () ->
+                                                coercion.apply(
+                                                        constant.value(),
+                                                        binding.context().format())),
+                                type);
+            } catch (QuorateException error) {
+                if (type.typmod() == -1 || type.kind() == TypeKind.INTERVAL) {
+                    throw error;
+                }
+                // As in PostgreSQL, invalid text fails now, but a value that only exceeds the
+                // modifier fails when it is evaluated. An interval is read under its modifier.
+                return toOrNull(
+                        to(expr, type.withTypmod(-1), context, position), type, context, position);
+            }
             if (!binding.inlined().isEmpty()
                     && constant.value() != null
                     && (type.kind() == TypeKind.DATE

@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.table;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -22,10 +23,12 @@ import io.quorate.sql.parse.ast.TableStatement.IndexElement;
 import io.quorate.sql.parse.ast.TableStatement.PartitionBound;
 import io.quorate.sql.parse.ast.TableStatement.PartitionBy;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.CollationKeys;
 import io.quorate.sql.type.collation.Derivation;
@@ -363,7 +366,13 @@ public final class PartitionBounds {
                     .withPosition(written.position());
         }
         SqlType type = types.get(key);
-        Object value = session.evaluate(written, type);
+        // A cast with the modifier would cut a long string, which an assignment refuses.
+        SqlType wide = type.kind() == TypeKind.INTERVAL ? type : type.withTypmod(-1);
+        Object value =
+                Check.present(
+                                Casts.find(wide, type, CastContext.ASSIGNMENT),
+                                "only the modifier differs")
+                        .apply(session.evaluate(written, wide), SessionFormat.DEFAULT);
         return value == null ? null : TypeText.encode(type, value, SessionFormat.DEFAULT);
     }
 
