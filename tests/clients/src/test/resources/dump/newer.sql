@@ -58,11 +58,14 @@ END;
 \endif
 
 \if :has_18
-CREATE TABLE recent (id uuid PRIMARY KEY DEFAULT uuidv7(), a int, b int GENERATED ALWAYS AS (a * 2), c int NOT NULL NO INHERIT,
+CREATE TABLE recent (id uuid PRIMARY KEY DEFAULT uuidv7(), a int, b int GENERATED ALWAYS AS (a * 2), c int,
     CHECK (a > 5) NOT ENFORCED, FOREIGN KEY (c) REFERENCES item NOT ENFORCED) WITH (autovacuum_vacuum_max_threshold = 5);
 INSERT INTO recent (a, c) VALUES (1, 7), (NULL, 8);
-ALTER TABLE recent ADD CONSTRAINT has_a NOT NULL a NOT VALID;
+-- Only a database that presents itself as 18 takes these.
+\if :{?target_is_18}
+ALTER TABLE recent ADD NOT NULL c NO INHERIT, ADD CONSTRAINT has_a NOT NULL a NOT VALID;
 ALTER TABLE base ADD NOT NULL b NOT VALID;
+\endif
 COMMENT ON CONSTRAINT recent_id_not_null ON recent IS 'the key';
 ALTER PUBLICATION changes SET (publish_generated_columns = stored);
 \endif

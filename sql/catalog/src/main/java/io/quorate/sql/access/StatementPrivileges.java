@@ -30,7 +30,6 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
-import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.parse.ast.kind.Persistence;
@@ -72,13 +71,12 @@ public final class StatementPrivileges {
             case RoleStatement role -> check(role);
             case TableStatement table -> {
                 check(table);
-                // A NOT ENFORCED constraint is checked apart, since a refusal only leaves it out.
-                checkClauses(Statements.withoutNotEnforced(table));
+                Trees.walk(table, this::checkClause);
             }
             case ObjectStatement.CreateSchema create -> createSchema(create);
             case ObjectStatement object -> {
                 check(object);
-                checkClauses(object);
+                Trees.walk(object, this::checkClause);
             }
             default -> throw superuserOnly("run this statement");
         }
@@ -427,12 +425,6 @@ public final class StatementPrivileges {
     }
 
     /// Checks the rights on the other objects that a definition refers to.
-    public void checkClauses(Node definition) {
-        if (!principal.isSuperuser()) {
-            Trees.walk(definition, this::checkClause);
-        }
-    }
-
     private void checkClause(Node node) {
         switch (node) {
             case TableExpression.TableReference table -> named.relation(table.name());
@@ -559,7 +551,6 @@ public final class StatementPrivileges {
                     Stream.concat(
                                     Hierarchy.ownReferencesTo(each, schema).stream(),
                                     Hierarchy.referencesAbove(each, schema).stream())
-                            .filter(reference -> reference.key().isEnforced())
                             .forEach(reference -> open.add(reference.table()));
                 }
             }

@@ -139,17 +139,6 @@ public final class Hierarchy {
                         .count();
     }
 
-    /// Whether a parent of the table hands down a check of this name.
-    ///
-    /// @param mustBeEnforced whether to ignore the parents' NOT ENFORCED checks
-    public static boolean inheritsCheck(
-            String name, boolean mustBeEnforced, TableDescriptor table, Schema schema) {
-        return parents(table, schema).stream()
-                .flatMap(parent -> inheritableChecks(parent).stream())
-                .anyMatch(check ->
-                        check.name().equals(name) && (check.isEnforced() || !mustBeEnforced));
-    }
-
     /// How many of the table's parents hand down a check of that name.
     public static int parentsWithCheck(String name, TableDescriptor table, Schema schema) {
         return (int)

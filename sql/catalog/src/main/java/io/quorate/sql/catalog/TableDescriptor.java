@@ -126,13 +126,6 @@ public record TableDescriptor(
         return key.isEnforced() && !disabledForeignKeys.contains(key.oid());
     }
 
-    /// Whether it has a NOT ENFORCED check or foreign key with this oid.
-    public boolean hasNotEnforced(long constraint) {
-        return checks.stream().anyMatch(each -> each.oid() == constraint && !each.isEnforced())
-                || foreignKeys.stream()
-                        .anyMatch(each -> each.oid() == constraint && !each.isEnforced());
-    }
-
     /// Whether it has a NOT ENFORCED check or foreign key of this name.
     public boolean hasNotEnforced(String constraint) {
         return checks.stream()

@@ -44,13 +44,13 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.ExclusionChanges;
 import io.quorate.sql.ddl.table.HashSharding;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.KeptHints;
 import io.quorate.sql.ddl.table.LikeClause;
-import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionKeys;
 import io.quorate.sql.ddl.table.SequenceBuilder;
@@ -197,9 +197,8 @@ public final class DdlExecutor {
                         .checks(builder.buildChecks(table))
                         .foreignKeys(builder.buildReferences(table, changes.known()))
                         .build();
-        changes.put(
-                new NotEnforcedConflicts(session)
-                        .withoutRepeatedNames(builder.withNoInherit(bound)));
+        ConstraintChanges.refuseRepeatedNames(bound);
+        changes.put(builder.withNoInherit(bound));
         if (!parents.isEmpty()) {
             parentage.adopt(
                     TableChanges.current(changes, bound),
@@ -248,7 +247,7 @@ public final class DdlExecutor {
                 table.withInheritance(
                         Inheritance.NONE.withKey(
                                 new Inheritance.Key(parts.strategy(), parts.keys())));
-        PartitionKeys.checkKeys(parted, session);
+        PartitionKeys.checkKeys(parted);
         return parted;
     }
 
@@ -757,7 +756,8 @@ public final class DdlExecutor {
                                     Hierarchy.referencesAbove(target, schema).stream())
                             .toList()) {
                 TableDescriptor referring = reference.table();
-                if (targets.containsKey(referring.oid()) || !reference.key().isEnforced()) {
+                if (targets.containsKey(referring.oid())
+                        || !(cascade || reference.key().isEnforced())) {
                     continue;
                 }
                 if (!cascade) {

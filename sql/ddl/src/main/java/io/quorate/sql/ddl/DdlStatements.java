@@ -27,7 +27,6 @@ import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
-import io.quorate.sql.ddl.table.ConstraintFallbacks;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
@@ -40,7 +39,6 @@ import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
-import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.tso.api.ClusterMeta;
@@ -110,7 +108,7 @@ public final class DdlStatements {
     /// Checks the statement against the schema that it changes, and so again if it restarts.
     private String authorized(Statement statement, DdlStatementSession session) {
         Schema before = session.changes().known();
-        CrossDatabaseNames.refuseIn(Statements.withoutNotEnforced(statement), before);
+        CrossDatabaseNames.refuseIn(statement, before);
         session.authorize(statement);
         ColumnCollations.extendedIn(statement, session)
                 .forEach(each -> ColumnCollations.announce(each.locale(), session));
@@ -119,11 +117,7 @@ public final class DdlStatements {
         Runnable adopt = () -> Ownership.adopt(creator, before, schemas.catalog(), session);
         String tag =
                 switch (statement) {
-                    case TableStatement table ->
-                            carryOut(
-                                    new ConstraintFallbacks(session).rewrite(table),
-                                    session,
-                                    adopt);
+                    case TableStatement table -> carryOut(table, session, adopt);
                     case ObjectStatement object -> carryOut(object, session, adopt);
                     default ->
                             throw DdlErrors.unsupported(

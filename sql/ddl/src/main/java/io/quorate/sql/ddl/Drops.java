@@ -214,13 +214,7 @@ final class Drops {
         }
         changes.lock(DdlLock.ONLINE, table);
         IndexDescriptor index = found.index();
-        Cascade cascade = new Cascade(List.of(relation(index.oid())), session);
-        if (cascade.hasOnlyNotEnforcedDependents()) {
-            // They must go in one commit with the index.
-            run();
-            return null;
-        }
-        cascade.check(false);
+        new Cascade(List.of(relation(index.oid())), session).check(false);
         if (index.isBeingBuilt()) {
             changes.put(table.withoutIndex(index.oid()).compatibleWith(table));
             return null;

@@ -12,7 +12,6 @@ import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ConstraintChanges;
-import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -98,10 +97,10 @@ final class Renames {
         SchemaTransaction changes = session.changes();
         refuseTaken(changes.known(), found.schema(), to);
         changes.lock(DdlLock.ALTER, found);
-        if (found.indexes().stream().anyMatch(index -> from.equals(index.constraint()))) {
-            new NotEnforcedConflicts(session).freeName(to, found);
-        }
         TableDescriptor table = TableChanges.current(changes, found);
+        if (table.indexes().stream().anyMatch(index -> from.equals(index.constraint()))) {
+            ConstraintChanges.refuseTaken(table, to);
+        }
         changes.put(ConstraintChanges.renamedIndex(table, from, to));
     }
 

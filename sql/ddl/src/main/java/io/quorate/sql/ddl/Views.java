@@ -31,9 +31,11 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.collation.Derivation;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE [OR REPLACE] VIEW and ALTER VIEW.
@@ -77,6 +79,11 @@ final class Views {
                         false,
                         false,
                         before == null ? List.of() : before.triggers());
+        if (view.checkOption() != ViewDescriptor.CheckOption.NONE
+                && statement.options().stream()
+                        .anyMatch(each -> each.name().equals("check_option"))) {
+            throw repeated("check_option");
+        }
         changes.put(withUpdatable(withOptions(view, statement.options(), false), session));
         // Once more as it will be read: it must not be inside itself.
         session.definitions().query(view.query());
@@ -168,7 +175,11 @@ final class Views {
     private static ViewDescriptor withOptions(
             ViewDescriptor view, List<Option> options, boolean resets) {
         RecordCopy<ViewDescriptor> copy = RecordCopy.of(view);
+        Set<String> given = new HashSet<>();
         for (Option option : options) {
+            if (!resets && !given.add(option.name())) {
+                throw repeated(option.name());
+            }
             if (resets && option.value() != null) {
                 throw new QuorateException(
                         ErrorCode.SYNTAX_ERROR, "RESET must not include values for parameters");
@@ -191,6 +202,12 @@ final class Views {
             }
         }
         return copy.build();
+    }
+
+    private static QuorateException repeated(String parameter) {
+        return new QuorateException(
+                ErrorCode.INVALID_PARAMETER_VALUE,
+                "parameter \"" + parameter + "\" specified more than once");
     }
 
     private static boolean isOn(Option option) {

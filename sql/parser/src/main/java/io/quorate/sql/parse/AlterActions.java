@@ -29,11 +29,7 @@ final class AlterActions {
     /// All actions of one statement.
     List<AlterAction> actions() {
         AlterAction first = alone();
-        return first != null
-                ? List.of(first)
-                : grammar.constraints.withIgnored(
-                        () -> grammar.names.commaList(this::action),
-                        each -> new AlterAction.AddConstraint(each, each.position()));
+        return first != null ? List.of(first) : grammar.names.commaList(this::action);
     }
 
     /// RENAME TO, OWNER TO and SET SCHEMA, which most objects have; null if it is none of them.
@@ -332,6 +328,9 @@ final class AlterActions {
             IdentityClause next =
                     tokens.next().is("set") ? setClause() : restart(tokens.position());
             if (next.always() != null) {
+                if (always != null) {
+                    throw Options.repeated(tokens.previous().position());
+                }
                 always = next.always();
             }
             if (next.option() != null) {

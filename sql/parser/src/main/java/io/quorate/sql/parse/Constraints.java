@@ -1,7 +1,6 @@
 package io.quorate.sql.parse;
 
 import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Constraint.ActionKind;
@@ -19,12 +18,7 @@ import io.quorate.sql.parse.ast.TableStatement.IndexElement;
 import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Constraints of columns, tables and domains, and the clauses of sequences, which identity columns
@@ -33,27 +27,9 @@ final class Constraints {
     private final Grammar grammar;
     private final Tokens tokens;
 
-    /// The ignored clauses of the list that [#withIgnored] is parsing.
-    private final List<Constraint> ignored = new ArrayList<>();
-
     Constraints(Grammar grammar) {
         this.grammar = grammar;
         this.tokens = grammar.tokens;
-    }
-
-    /// Parses the elements or actions of a table, and appends a [Constraint.WithoutEffect] for each
-    /// ignored clause. PostgreSQL refuses those clauses, but earlier releases accepted them.
-    <T> List<T> withIgnored(Supplier<List<T>> parser, Function<Constraint, T> asItem) {
-        ignored.clear();
-        List<T> items = new ArrayList<>(parser.get());
-        ignored.forEach(each -> items.add(asItem.apply(each)));
-        return items;
-    }
-
-    private void ignoreIf(boolean isIgnored, String subject) {
-        if (isIgnored) {
-            ignored.add(new Constraint.WithoutEffect(null, subject, tokens.position()));
-        }
     }
 
     /// All constraints of a column.
@@ -161,12 +137,16 @@ final class Constraints {
     /// Parses what follows ALTER CONSTRAINT and the name.
     AlterAction alteration(Name name, int position) {
         Attributes attributes = attributes();
-        ignoreIf(attributes.notValid, "NOT VALID in ALTER CONSTRAINT");
-        ignoreIf(attributes.noInherit, "NO INHERIT of a foreign key");
+        refuseMark(attributes.notValid, "FOREIGN KEY", "NOT VALID", position);
+        if (attributes.noInherit) {
+            throw Tokens.refusal(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "ALTER CONSTRAINT ... NO INHERIT is not supported",
+                            position)
+                    .withHint("Drop the constraint, and add it again with NO INHERIT.");
+        }
         boolean setsEnforced = attributes.enforced || attributes.notEnforced;
-        boolean keepsDeferral =
-                !attributes.hasTiming()
-                        && (setsEnforced || attributes.notValid || attributes.noInherit);
+        boolean keepsDeferral = !attributes.hasTiming() && setsEnforced;
         return new AlterAction.AlterConstraint(
                 name,
                 keepsDeferral ? null : attributes.deferral,
@@ -339,10 +319,10 @@ final class Constraints {
         }
         ReferentialAction onUpdate = ReferentialAction.NO_ACTION;
         ReferentialAction onDelete = ReferentialAction.NO_ACTION;
-        Set<String> events = new HashSet<>();
-        while (tokens.accept("on")) {
-            String event = tokens.expectAny("update", "delete");
-            ignoreIf(!events.add(event), "the earlier ON " + event.toUpperCase(Locale.ROOT));
+        List<String> events = new ArrayList<>(List.of("update", "delete"));
+        while (!events.isEmpty() && tokens.accept("on")) {
+            String event = tokens.expectAny(events.toArray(String[]::new));
+            events.remove(event);
             if (event.equals("update")) {
                 onUpdate = referentialAction();
             } else {
@@ -350,7 +330,7 @@ final class Constraints {
             }
         }
         Attributes attributes = attributes();
-        ignoreIf(attributes.noInherit, "NO INHERIT of a foreign key");
+        refuseMark(attributes.noInherit, "FOREIGN KEY", "NO INHERIT", position);
         return new Constraint.ForeignKey(
                 name,
                 columns,
@@ -445,9 +425,6 @@ final class Constraints {
         Attributes attributes = new Attributes();
         while (true) {
             if (tokens.accept("not", "deferrable")) {
-                if (attributes.deferral == Deferral.INITIALLY_DEFERRED) {
-                    throw mustBeDeferrable();
-                }
                 attributes.notDeferrable = true;
             } else if (tokens.accept("deferrable")) {
                 if (attributes.deferral == Deferral.NOT_DEFERRABLE) {
@@ -458,20 +435,25 @@ final class Constraints {
             } else if (tokens.accept("initially", "immediate")) {
                 attributes.initiallyImmediate = true;
             } else if (!acceptValidity(attributes)) {
-                ignoreContradicted(attributes);
                 return attributes;
             }
+            refuseContradiction(attributes);
         }
     }
 
-    private void ignoreContradicted(Attributes attributes) {
-        ignoreIf(
-                attributes.notDeferrable && attributes.deferral != Deferral.NOT_DEFERRABLE,
-                "NOT DEFERRABLE of a deferrable constraint");
-        ignoreIf(
-                attributes.initiallyImmediate && attributes.deferral == Deferral.INITIALLY_DEFERRED,
-                "INITIALLY IMMEDIATE beside INITIALLY DEFERRED");
-        ignoreIf(attributes.enforced && attributes.notEnforced, "ENFORCED beside NOT ENFORCED");
+    /// Throws 42601 if the attribute that was just read contradicts an earlier one.
+    private void refuseContradiction(Attributes attributes) {
+        int position = tokens.previous().position();
+        boolean isDeferred = attributes.deferral == Deferral.INITIALLY_DEFERRED;
+        if (attributes.notDeferrable && isDeferred) {
+            throw Tokens.refusal(
+                    "constraint declared INITIALLY DEFERRED must be DEFERRABLE", position);
+        }
+        if ((attributes.notDeferrable && attributes.deferral == Deferral.DEFERRABLE)
+                || (attributes.initiallyImmediate && isDeferred)
+                || (attributes.enforced && attributes.notEnforced)) {
+            throw Tokens.refusal("conflicting constraint properties", position);
+        }
     }
 
     private boolean acceptValidity(Attributes attributes) {
@@ -498,12 +480,6 @@ final class Constraints {
         return tokens.atWord(1, "enforced")
                 && tokens.accept("not")
                 && tokens.acceptWord("enforced");
-    }
-
-    private QuorateException mustBeDeferrable() {
-        return Tokens.refusal(
-                "constraint declared INITIALLY DEFERRED must be DEFERRABLE",
-                tokens.previous().position());
     }
 
     /// One of them; null if none stands here.

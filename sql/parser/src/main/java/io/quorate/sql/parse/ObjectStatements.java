@@ -393,6 +393,9 @@ final class ObjectStatements {
         List<Option> options = new ArrayList<>();
         while (tokens.atAny("schema", "version", "cascade")) {
             Token option = tokens.next();
+            if (options.stream().anyMatch(earlier -> option.is(earlier.name()))) {
+                throw Options.repeated(option.position());
+            }
             options.add(
                     option.is("cascade")
                             ? Options.word("cascade", option.position())

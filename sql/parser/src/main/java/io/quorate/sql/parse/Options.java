@@ -1,5 +1,6 @@
 package io.quorate.sql.parse;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.Token;
@@ -48,6 +49,11 @@ final class Options {
 
     static Option text(String name, String value, int position) {
         return new Option(name, new Option.Value.Text(value), position);
+    }
+
+    /// Returns the error for a clause that a statement may have only once.
+    static QuorateException repeated(int position) {
+        return Tokens.refusal("conflicting or redundant options", position);
     }
 
     private Option option() {

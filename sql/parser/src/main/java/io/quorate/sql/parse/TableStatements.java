@@ -278,10 +278,7 @@ final class TableStatements {
         tokens.expect("(");
         List<TableElement> elements = List.of();
         if (typed || !tokens.at(")")) {
-            elements =
-                    grammar.constraints.withIgnored(
-                            () -> grammar.names.commaList(() -> element(typed)),
-                            each -> new TableStatement.TableConstraint(each, each.position()));
+            elements = grammar.names.commaList(() -> element(typed));
         }
         tokens.expect(")");
         return elements;
@@ -308,10 +305,8 @@ final class TableStatements {
         while (type != null && tokens.atAny("storage", "compression")) {
             Token word = tokens.next();
             constraints.add(
-                    new Constraint.WithoutEffect(
-                            null,
-                            "\"" + word.text() + " " + tokens.label().text() + "\"",
-                            word.position()));
+                    new Constraint.StorageHint(
+                            null, word.text() + " " + tokens.label().text(), word.position()));
         }
         QualifiedName collation = null;
         constraints.addAll(grammar.constraints.ofColumn());
@@ -354,7 +349,16 @@ final class TableStatements {
         int position = tokens.expect("partition").position();
         tokens.expect("by");
         String strategy = tokens.name().text();
-        return new PartitionBy(strategy, indexElements(), position);
+        List<IndexElement> keys = indexElements();
+        for (IndexElement key : keys) {
+            if (key.direction() != SortItem.Direction.DEFAULT
+                    || key.nulls() != SortItem.Nulls.DEFAULT) {
+                throw Tokens.refusal(
+                        "a partition key cannot have ASC, DESC, NULLS FIRST or NULLS LAST",
+                        key.position());
+            }
+        }
+        return new PartitionBy(strategy, keys, position);
     }
 
     private Expression indexExpression() {

@@ -46,7 +46,7 @@ class NewerDumpsTest {
                     "postgres",
                     "-c",
                     "CREATE ROLE dump_owner; CREATE ROLE dump_reader; CREATE ROLE dump_auditor BYPASSRLS");
-            source.psql("postgres", "-f", DumpTest.OBJECTS, "-f", NEWER);
+            source.psql("postgres", "-v", "target_is_18=1", "-f", DumpTest.OBJECTS, "-f", NEWER);
             quorate.psql("quorate", "-c", "ALTER DATABASE postgres POSTGRES_VERSION 18");
             assertThat(quorate.psql("postgres", "-c", "\\echo :SERVER_VERSION_NUM"))
                     .isEqualTo("180000\n");

@@ -26,10 +26,6 @@ public record NotNullDescriptor(
         return new NotNullDescriptor(oid, name, columnId, isLocal, true, noInherit);
     }
 
-    public NotNullDescriptor asInheritable() {
-        return new NotNullDescriptor(oid, name, columnId, isLocal, validated, false);
-    }
-
     public NotNullDescriptor renumbered(IdMap ids) {
         return new NotNullDescriptor(ids.id(oid), name, columnId, isLocal, validated, noInherit);
     }

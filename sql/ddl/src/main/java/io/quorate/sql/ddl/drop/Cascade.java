@@ -87,16 +87,14 @@ public final class Cascade {
         removal.run();
     }
 
-    /// If there are dependents, throws 2BP01 without CASCADE, and sends a notice with it. NOT ENFORCED
-    /// constraints need no CASCADE, since the programs of release 0.5.0 expect none to be kept.
+    /// If there are dependents, throws 2BP01 without CASCADE, and sends a notice with it.
     public void check(boolean cascade) {
-        boolean goesOn = cascade || hasOnlyNotEnforcedDependents();
         List<String> lines = new ArrayList<>();
         causes.reversed()
                 .forEach((address, cause) -> {
                     if (isReported(address)) {
                         lines.add(
-                                goesOn
+                                cascade
                                         ? "drop cascades to " + described(address)
                                         : described(address) + " depends on " + described(cause));
                     }
@@ -105,7 +103,7 @@ public final class Cascade {
             return;
         }
         String detail = String.join("\n", lines);
-        if (!goesOn) {
+        if (!cascade) {
             throw new QuorateException(
                             ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
                             named.size() > 1
@@ -122,21 +120,9 @@ public final class Cascade {
         }
     }
 
-    /// Whether there are dependents, and all are NOT ENFORCED constraints.
-    public boolean hasOnlyNotEnforcedDependents() {
-        List<CommentTarget> dependents = found().stream().filter(this::isReported).toList();
-        return !dependents.isEmpty() && dependents.stream().allMatch(this::isNotEnforced);
-    }
-
     private boolean isReported(CommentTarget address) {
         return !silent.contains(address)
                 && (address.subId() == 0 || !visited.contains(address.whole()));
-    }
-
-    private boolean isNotEnforced(CommentTarget address) {
-        return address.classOid() == CommentTarget.CONSTRAINT
-                && graph.holderOf(address) instanceof TableDescriptor table
-                && table.hasNotEnforced(address.objectOid());
     }
 
     private void refuseIfRequired(CommentTarget address) {

@@ -18,7 +18,6 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.ForeignKeys;
 import io.quorate.sql.ddl.table.IndexChanges;
-import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.ddl.table.PartitionKeys;
 import io.quorate.sql.ddl.table.TableChanges;
 import java.util.List;
@@ -86,9 +85,6 @@ final class InheritedParts {
 
     /// @param tellsMerge whether a check that the child has already is worth a notice
     void giveCheck(CheckDescriptor check, TableDescriptor found, boolean tellsMerge) {
-        if (check.isEnforced()) {
-            new NotEnforcedConflicts(session).freeName(check.name(), found);
-        }
         TableDescriptor child = current(found);
         CheckDescriptor own = checkNamed(check.name(), child);
         boolean clashes =
@@ -96,14 +92,6 @@ final class InheritedParts {
                         ? child.hasConstraint(check.name())
                         : !session.definitions()
                                 .areSame(own.expressionSql(), check.expressionSql(), child);
-        // A NOT ENFORCED check gives way to the child's constraint, which stays the child's own.
-        boolean isUnlike =
-                own != null
-                        && (own.isEnforced()
-                                || child.inheritance().noInherit().contains(own.oid()));
-        if (!check.isEnforced() && (clashes || isUnlike)) {
-            return;
-        }
         if (clashes) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_OBJECT,
@@ -111,7 +99,7 @@ final class InheritedParts {
                             .formatted(check.name(), child.name()));
         }
         if (own != null) {
-            requireMergeable(check, own, child);
+            requireMergeable(check, own, child, "relation");
             if (tellsMerge) {
                 session.notice(
                         "00000",
@@ -145,18 +133,22 @@ final class InheritedParts {
         }
     }
 
+    /// Throws 42P17 if a child's own check is weaker than its parent's, or is NO INHERIT.
+    ///
+    /// @param noun what the message calls the child
     static void requireMergeable(
-            CheckDescriptor check, CheckDescriptor own, TableDescriptor child) {
+            CheckDescriptor check, CheckDescriptor own, TableDescriptor child, String noun) {
         boolean isNoInherit = child.inheritance().noInherit().contains(own.oid());
         if (isNoInherit
                 || (check.isEnforced() && !own.isEnforced())
                 || (check.validated() && !own.validated())) {
             throw new QuorateException(
                     ErrorCode.INVALID_OBJECT_DEFINITION,
-                    "constraint \"%s\" conflicts with %s constraint on child table \"%s\""
+                    "constraint \"%s\" conflicts with %s constraint on %s \"%s\""
                             .formatted(
                                     check.name(),
                                     isNoInherit ? "non-inherited" : own.validity().sql().strip(),
+                                    noun,
                                     child.name()));
         }
     }
@@ -293,10 +285,7 @@ final class InheritedParts {
 
     private void giveForeignKey(
             ForeignKeyDescriptor key, TableDescriptor parent, TableDescriptor found) {
-        TableDescriptor partition =
-                key.isEnforced()
-                        ? new NotEnforcedConflicts(session).freeName(key.name(), found)
-                        : current(found);
+        TableDescriptor partition = current(found);
         ForeignKeyDescriptor like =
                 key.withColumns(id -> Hierarchy.columnIn(partition, parent, id).id());
         for (ForeignKeyDescriptor own : partition.foreignKeys()) {

@@ -132,19 +132,8 @@ final class ParentRules {
         parent.visibleColumns()
                 .forEach(column -> ColumnChanges.requireSameGeneration(column, child, binder));
         for (CheckDescriptor check : Hierarchy.inheritableChecks(parent)) {
-            if (!check.isEnforced()) {
-                continue;
-            }
+
             CheckDescriptor own = InheritedParts.checkNamed(check.name(), child);
-            // Earlier releases took the same condition under any name.
-            if ((own == null || !own.isEnforced())
-                    && child.checks().stream()
-                            .anyMatch(each ->
-                                    each.isEnforced()
-                                            && each.expressionSql()
-                                                    .equals(check.expressionSql()))) {
-                continue;
-            }
             if (own == null) {
                 throw unlike("child table is missing constraint \"%s\"".formatted(check.name()));
             }
@@ -153,9 +142,7 @@ final class ParentRules {
                         "child table \"%s\" has different definition for check constraint \"%s\""
                                 .formatted(child.name(), check.name()));
             }
-            if (!own.isEnforced()) {
-                InheritedParts.requireMergeable(check, own, child);
-            }
+            InheritedParts.requireMergeable(check, own, child, "child table");
         }
     }
 

@@ -344,7 +344,6 @@ public final class Parentage {
         TriggerClones.inherit(table);
         parents.add(parent.oid());
         changes.put(table.withInheritance(table.inheritance().withParents(parents, null)));
-        Hierarchy.inheritableChecks(parent).forEach(check -> parts.giveCheck(check, table, false));
     }
 
     public void disinherit(TableDescriptor table, AlterAction.NoInherit action) {
@@ -383,8 +382,8 @@ public final class Parentage {
             if (table.checks().stream()
                     .noneMatch(check ->
                             check.oid() == link.oid()
-                                    && Hierarchy.inheritsCheck(
-                                            check.name(), check.isEnforced(), released, schema))) {
+                                    && Hierarchy.parentsWithCheck(check.name(), released, schema)
+                                            > 0)) {
                 rest = rest.withLink(link.oid(), 0);
             }
         }

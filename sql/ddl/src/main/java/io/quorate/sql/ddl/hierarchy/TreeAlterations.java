@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
+import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -18,16 +19,15 @@ import io.quorate.sql.ddl.schema.NotNullNames;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.ddl.table.ConstraintChanges;
-import io.quorate.sql.ddl.table.ConstraintFallbacks;
 import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.IndexChanges;
-import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Option;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,29 +66,15 @@ public final class TreeAlterations {
         this.only = only;
     }
 
-    public void apply(List<AlterAction> actions, TableDescriptor found) {
-        TableDescriptor table =
-                new NotEnforcedConflicts(session).freeNames(actions.getFirst(), found);
-        ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
-        List<AlterAction> step =
-                actions.stream()
-                        .map(each -> fallbacks.besideExisting(each, table))
-                        .map(each -> fallbacks.underPrimaryKey(each, table))
-                        .toList();
+    public void apply(List<AlterAction> step, TableDescriptor found) {
+        TableDescriptor table = current(found);
         AlterAction action = step.getFirst();
         if (action instanceof AlterAction.AddConstraint(Constraint.NotNullOn written, _)) {
             addNotNull(written, table);
         } else {
             applyToTree(step.stream().map(each -> onColumn(each, table)).toList(), table);
         }
-        if (action instanceof AlterAction.AddConstraint
-                || action instanceof AlterAction.AddColumn) {
-            new NotEnforcedConflicts(session).freeKeyNames(table);
-        }
-        boolean isSkipped =
-                action instanceof AlterAction.AddColumn add
-                        && table.column(add.column().name().text()) != null;
-        if (!isSkipped) {
+        if (!isSkipped(action, table)) {
             DeclaredNotNulls notNulls = new DeclaredNotNulls();
             notNulls.add(action);
             notNulls.applyTo(table, session);
@@ -101,6 +87,17 @@ public final class TreeAlterations {
                 NotNullNames.requireInChildren(table.columnOf(old).name(), table, changes.known());
             }
         }
+    }
+
+    /// Whether an action declares no NOT NULL, because the table has the column already, or because
+    /// SET NOT NULL with ONLY finds a constraint that is NO INHERIT.
+    private boolean isSkipped(AlterAction action, TableDescriptor table) {
+        if (action instanceof AlterAction.SetNotNull set) {
+            NotNullDescriptor known = table.notNullOn(set.column().text());
+            return only && known != null && known.noInherit() && known.validated();
+        }
+        return action instanceof AlterAction.AddColumn add
+                && table.column(add.column().name().text()) != null;
     }
 
     /// Prepares the tables for ADD NOT NULL. [NotNullNames] then stores the constraint in each.
@@ -450,22 +447,16 @@ public final class TreeAlterations {
     private void addConstraint(AlterAction.AddConstraint add, TableDescriptor found) {
         Constraint constraint = add.constraint();
         if (constraint instanceof Constraint.ForeignKey key && only && found.isPartitioned()) {
-            QuorateException refusal =
-                    ParentRules.wrongType(
-                            "cannot use ONLY for foreign key on partitioned table \"%s\" referencing relation \"%s\""
-                                    .formatted(found.name(), key.table().last()));
-            if (!key.notEnforced()) {
-                throw refusal;
-            }
-            new ConstraintFallbacks(session).noteLeftOut(key.name(), refusal);
-            return;
+            throw ParentRules.wrongType(
+                    "cannot use ONLY for foreign key on partitioned table \"%s\" referencing relation \"%s\""
+                            .formatted(found.name(), key.table().last()));
         }
         boolean isInherited =
                 constraint instanceof Constraint.Check check
                         ? !check.noInherit()
                         : found.isPartitioned();
         if (constraint instanceof Constraint.Check check && isInherited) {
-            if (leavesChildrenOut(found) && !check.notEnforced()) {
+            if (leavesChildrenOut(found)) {
                 throw invalid(ADDED);
             }
             if (makesLocal(check, found)) {
@@ -514,6 +505,9 @@ public final class TreeAlterations {
         session.notice(
                 "00000", "merging constraint \"" + known.name() + "\" with inherited definition");
         parts.link(table, known.oid(), 0);
+        if (!check.notEnforced() && !known.isEnforced()) {
+            takeOver(table).forEach(each -> enforce(known.name(), current(each)));
+        }
         if (!check.notEnforced() && !check.notValid() && !known.validated()) {
             alterAll(
                     List.of(new AlterAction.ValidateConstraint(new Name(known.name(), 0), 0)),
@@ -522,24 +516,33 @@ public final class TreeAlterations {
         return true;
     }
 
+    /// Makes a NOT ENFORCED check hold for new rows.
+    private void enforce(String name, TableDescriptor table) {
+        List<CheckDescriptor> checks = new ArrayList<>(table.checks());
+        checks.replaceAll(check ->
+                check.name().equals(name) && !check.isEnforced()
+                        ? new CheckDescriptor(
+                                check.oid(), name, check.expressionSql(), Validity.NOT_VALID)
+                        : check);
+        changes.put(table.withChecks(checks));
+    }
+
     private void dropConstraint(AlterAction.DropConstraint drop, TableDescriptor table) {
         String name = drop.name().text();
         long oid = ConstraintChanges.oidOf(name, table);
-        boolean isEnforced = !table.hasNotEnforced(oid);
         if (oid != 0 && isInherited(name, table)) {
-            if (isEnforced || !drop.ifExists()) {
-                throw droppedInherited(name, table);
-            }
-            session.notice(
-                    "00000", "NOT ENFORCED constraint \"" + name + "\" is inherited, skipping");
-            return;
+            throw droppedInherited(name, table);
         }
         boolean isCheck = isHandedDownCheck(name, table);
         if (oid == 0 || !(isCheck || table.isPartitioned())) {
             alter(List.of(drop), table);
             return;
         }
-        if (isCheck && isEnforced && table.isPartitioned() && leavesChildrenOut(table)) {
+        // PostgreSQL 18 allows this, and only that version has NOT ENFORCED.
+        if (isCheck
+                && !table.hasNotEnforced(name)
+                && table.isPartitioned()
+                && leavesChildrenOut(table)) {
             throw invalid(REMOVED).withHint(HINT);
         }
         List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
@@ -553,18 +556,18 @@ public final class TreeAlterations {
     }
 
     private void dropCheck(AlterAction.DropConstraint drop, TableDescriptor table) {
-        boolean isEnforced = !table.hasNotEnforced(drop.name().text());
+
         alter(List.of(drop), table);
         for (TableDescriptor found : childrenOf(table)) {
             TableDescriptor child = current(found);
             CheckDescriptor check = InheritedParts.checkNamed(drop.name().text(), child);
-            if (check == null || (check.isEnforced() && !isEnforced)) {
+            if (check == null) {
                 continue;
             }
             if (only) {
                 parts.link(child, check.oid(), 0);
             } else if (child.inheritance().originOf(check.oid()) != 0
-                    && !inheritsCheck(check.name(), check.isEnforced(), child)) {
+                    && !inheritsCheck(check.name(), child)) {
                 dropCheck(drop, child);
             }
         }
@@ -584,16 +587,17 @@ public final class TreeAlterations {
         }
         List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
         changes.lock(DdlLock.ALTER, tree);
-        boolean isEnforced = !table.hasNotEnforced(name);
-        // A child's NOT NULL may have a name of its own, and a child may lack a NOT ENFORCED check.
+        // A child's NOT NULL may have a name of its own, and older children may lack a check.
         alterAll(
                 List.of(rename),
                 tree.stream()
-                        .filter(each -> notNull == null || each.notNullNamed(name) != null)
-                        .filter(each -> isEnforced || each.hasNotEnforced(name))
+                        .filter(each ->
+                                notNull == null
+                                        ? InheritedParts.checkNamed(name, each) != null
+                                        : each.notNullNamed(name) != null)
                         .toList());
         if ((notNull != null && inheritsNotNull(table.columnOf(notNull).name(), table))
-                || tree.stream().anyMatch(each -> inheritsCheck(name, isEnforced, current(each)))) {
+                || tree.stream().anyMatch(each -> inheritsCheck(name, current(each)))) {
             throw invalid("cannot rename inherited constraint \"" + name + "\"");
         }
     }
@@ -675,15 +679,14 @@ public final class TreeAlterations {
         return names;
     }
 
-    /// Whether a parent requires the constraint of the table. A child may lack a NOT ENFORCED check.
+    /// Whether a parent requires the constraint of the table.
     private boolean isInherited(String constraint, TableDescriptor table) {
-        return inheritsCheck(constraint, false, table)
-                ? inheritsCheck(constraint, true, table)
-                : table.inheritance().originOf(ConstraintChanges.oidOf(constraint, table)) != 0;
+        return inheritsCheck(constraint, table)
+                || table.inheritance().originOf(ConstraintChanges.oidOf(constraint, table)) != 0;
     }
 
-    private boolean inheritsCheck(String name, boolean mustBeEnforced, TableDescriptor table) {
-        return Hierarchy.inheritsCheck(name, mustBeEnforced, table, changes.known());
+    private boolean inheritsCheck(String name, TableDescriptor table) {
+        return Hierarchy.parentsWithCheck(name, table, changes.known()) > 0;
     }
 
     private static boolean isHandedDownCheck(String name, TableDescriptor table) {

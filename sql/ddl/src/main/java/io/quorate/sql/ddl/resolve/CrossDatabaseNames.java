@@ -2,9 +2,9 @@ package io.quorate.sql.ddl.resolve;
 
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.Constraint;
-import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ public final class CrossDatabaseNames {
     private CrossDatabaseNames() {}
 
     /// For the names in a statement that has no plan. The binder checks those in queries.
-    public static void refuseIn(Node statement, Schema schema) {
+    public static void refuseIn(Statement statement, Schema schema) {
         Set<QualifiedName> ofParts = new HashSet<>();
         Trees.walk(
                 statement,

@@ -51,19 +51,6 @@ public final class ObjectNames {
                 name -> !schema.hasConstraint(inSchema, name) && given.add(name));
     }
 
-    /// As [#chooseConstraint] for an enforced check or foreign key. NOT ENFORCED constraints do not
-    /// change its name, since release 0.5.0 stored none.
-    public String chooseEnforced(String inSchema, String table, String columns, String label) {
-        return DefaultNames.choose(
-                table, columns, label, name -> isFreeOfEnforced(inSchema, name) && given.add(name));
-    }
-
-    private boolean isFreeOfEnforced(String inSchema, String name) {
-        return !schema.hasConstraint(inSchema, name)
-                || schema.tablesWithConstraint(inSchema, name).stream()
-                        .allMatch(table -> table.hasNotEnforced(name));
-    }
-
     /// Takes a written name, 42P07 where it is taken.
     public String take(String inSchema, String name) {
         if (schema.isTaken(inSchema, name) || !given.add(name)) {

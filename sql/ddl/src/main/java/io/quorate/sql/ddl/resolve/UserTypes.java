@@ -252,6 +252,7 @@ public final class UserTypes {
         String name = free(statement.name(), schemaName, schema);
         long over = nestedDomain(statement.type(), session);
         SqlType base = TypeResolver.resolve(statement.type(), schema, session.searchPath());
+        refuseContradictions(statement.constraints());
         boolean notNull = false;
         DomainType below = schema.domain(over);
         String defaultSql = below == null ? null : below.defaultSql();
@@ -265,15 +266,13 @@ public final class UserTypes {
                                 "01000", "the name of a domain's NOT NULL constraint is not kept");
                     }
                 }
-                case Constraint.Null _ -> {
-                    if (notNull) {
-                        session.notice(
-                                "01000", "NOT NULL before NULL has no effect, and is not kept");
-                    }
-                    notNull = false;
-                }
+                case Constraint.Null _ -> notNull = false;
                 case Constraint.Default value ->
                         defaultSql = session.definitions().defaultValue(value.value(), name, base);
+                case Constraint.Check check when check.noInherit() ->
+                        throw new QuorateException(
+                                ErrorCode.INVALID_OBJECT_DEFINITION,
+                                "check constraints for domains cannot be marked NO INHERIT");
                 case Constraint.Check check when !check.notEnforced() -> {
                     String sql = session.definitions().domainCheck(check.condition(), base);
                     checks.add(
@@ -306,9 +305,27 @@ public final class UserTypes {
                                 session)));
     }
 
+    private static void refuseContradictions(List<Constraint> clauses) {
+        if (clauses.stream().anyMatch(Constraint.Null.class::isInstance)
+                && clauses.stream().anyMatch(Constraint.NotNull.class::isInstance)) {
+            throw new QuorateException(
+                    ErrorCode.SYNTAX_ERROR, "conflicting NULL/NOT NULL constraints");
+        }
+        if (clauses.stream().filter(Constraint.Default.class::isInstance).count() > 1) {
+            throw new QuorateException(ErrorCode.SYNTAX_ERROR, "multiple default expressions");
+        }
+    }
+
+    /// Returns the name of a domain's new check. Throws 42710 if the written one is taken.
     public static String checkName(
             @Nullable Name written, String domain, List<CheckDescriptor> checks) {
         if (written != null) {
+            if (checks.stream().anyMatch(check -> check.name().equals(written.text()))) {
+                throw new QuorateException(
+                        ErrorCode.DUPLICATE_OBJECT,
+                        "constraint \"%s\" for domain \"%s\" already exists"
+                                .formatted(written.text(), domain));
+            }
             return written.text();
         }
         for (int number = 0; ; number++) {

@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.dependency.DependencyGraph;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 
 /// What CREATE OR REPLACE must keep, so that stored calls stay valid.
 final class Replacement {
@@ -59,13 +58,10 @@ final class Replacement {
             }
         }
         // Stored calls are arranged again each time that they are bound.
-        if (old.isVariadic() != made.isVariadic()) {
-            new NotEnforcedConflicts(session).dropChecksUsing(old);
-            if (!new DependencyGraph(session.changes().known()).to(old.address()).isEmpty()) {
-                throw DdlErrors.unsupported(
-                                "changing VARIADIC of a function that other objects use", 0)
-                        .withHint(hint);
-            }
+        if (old.isVariadic() != made.isVariadic()
+                && !new DependencyGraph(session.changes().known()).to(old.address()).isEmpty()) {
+            throw DdlErrors.unsupported("changing VARIADIC of a function that other objects use", 0)
+                    .withHint(hint);
         }
     }
 }

@@ -93,19 +93,20 @@ public record NotNullNames(SchemaTransaction changes) {
             List<NotNullDescriptor> above = Hierarchy.notNullsAbove(column.name(), table, schema);
             boolean isLocal = above.isEmpty() || declared.contains(column.name());
             NotNullDescriptor known = table.notNullOn(column.name());
-            // A column has one constraint, which is inherited if anything asks for that.
+
             boolean isInherited =
                     !above.isEmpty()
                             || table.primaryKeyColumnIds().contains(column.id())
                             || ((known == null || declared.contains(column.name()))
                                     && !noInherit.contains(column.name()));
-            if (isInherited && column.notNull() && (known == null || known.noInherit())) {
+            if (known != null && isInherited && known.noInherit()) {
+                throw inheritanceConflict(known, table);
+            }
+            if (known == null && isInherited && column.notNull()) {
                 requireInChildren(column.name(), table, schema);
             }
             if (known != null) {
-                all.add(
-                        (isInherited ? known.asInheritable() : known)
-                                .withLocal(known.isLocal() || isLocal));
+                all.add(known.withLocal(known.isLocal() || isLocal));
                 continue;
             }
             String name = written.get(column.name());
@@ -128,6 +129,16 @@ public record NotNullNames(SchemaTransaction changes) {
         if (!all.equals(table.notNulls())) {
             changes.put(table.withNotNulls(all));
         }
+    }
+
+    /// Returns the error for a statement that needs the opposite NO INHERIT status of a constraint.
+    public static QuorateException inheritanceConflict(
+            NotNullDescriptor known, TableDescriptor table) {
+        return new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "cannot change NO INHERIT status of NOT NULL constraint \"%s\" on relation \"%s\""
+                                .formatted(known.name(), table.name()))
+                .withHint("Drop the constraint first.");
     }
 
     /// The restore of a dump would hand the constraint down, and fail for the child's nulls.

@@ -1,11 +1,12 @@
 package io.quorate.sql.ddl.table;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
-import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexAttribute.BtreeClass;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
@@ -17,10 +18,11 @@ import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the operator classes of a btree's keys, and records those that are not the default. A class that does not fit
-/// is only a warning, since release 0.3.0 accepted any.
+/// Checks the operator classes of an ordered index, and records those that are not the default. The
+/// index always uses the equality of its columns' types, so a unique one refuses a class with another.
 final class BtreeOperatorClasses {
     private static final Set<String> NEVER_DEFAULT =
             Set.of(
@@ -31,55 +33,70 @@ final class BtreeOperatorClasses {
                     "varchar_ops",
                     "cidr_ops");
 
+    /// The end of the name of a BRIN class, which begins with the name of its type.
+    private static final Pattern BRIN_SUFFIX =
+            Pattern.compile("_(?:minmax|minmax_multi|bloom|inclusion)_ops$");
+
     private BtreeOperatorClasses() {}
 
     /// @param keys the columns of the statement's elements
     static IndexDescriptor applied(
-            CreateIndex statement,
-            IndexDescriptor index,
-            List<ColumnDescriptor> keys,
-            DdlSession session) {
-        if (!statement.method().equals("btree")) {
-            return index;
-        }
+            CreateIndex statement, IndexDescriptor index, List<ColumnDescriptor> keys) {
         List<BtreeClass> classes = new ArrayList<>();
         for (IndexElement element : statement.elements()) {
-            classes.add(classOf(element, keys.get(classes.size()).type(), session));
+            classes.add(classOf(statement, element, keys.get(classes.size()).type()));
         }
         return index.withBtreeClasses(classes);
     }
 
-    /// Drops the recorded classes that do not accept the types that the table's columns have now.
-    static IndexDescriptor retyped(
-            IndexDescriptor index, TableDescriptor table, DdlSession session) {
-        List<BtreeClass> classes = new ArrayList<>();
-        for (ColumnDescriptor key : table.columnsOf(index)) {
-            BtreeClass old = index.btreeClass(classes.size());
-            classes.add(
-                    old.equals(BtreeClass.DEFAULT) || fits(old.name(), key.type(), session)
-                            ? old
-                            : BtreeClass.DEFAULT);
+    /// Checks the recorded classes of the columns whose types have changed.
+    static void requireTypes(IndexDescriptor index, TableDescriptor before, TableDescriptor after) {
+        for (int i = 0; i < index.columnIds().size(); i++) {
+            BtreeClass recorded = index.btreeClass(i);
+            SqlType type = after.columnsOf(index).get(i).type();
+            if (!recorded.equals(BtreeClass.DEFAULT)
+                    && !type.sameTypeAs(before.columnsOf(index).get(i).type())) {
+                requireAccepts("btree", recorded.name(), type);
+                if (index.isDistinct() || index.isExclusion()) {
+                    requireOwnEquality(recorded.name(), type);
+                }
+            }
         }
-        return index.withBtreeClasses(classes);
     }
 
-    /// Drops all recorded classes, since the definition of a constraint cannot name any.
-    static IndexDescriptor forConstraint(IndexDescriptor index, DdlSession session) {
-        if (index.attribute(IndexAttribute.BtreeClasses.class) != null) {
-            session.warn(
-                    "42809", "index \"" + index.name() + "\" gets the default operator classes");
+    /// Throws 0A000 if a class has other duplicates than the type: `bpchar` ignores trailing spaces,
+    /// and `citext` ignores case.
+    static void requireOwnEquality(String name, SqlType type) {
+        SqlType input = inputType(name);
+        if (input != null
+                && !input.sameTypeAs(type)
+                && Casts.isBinaryCoercible(type, input)
+                && (input.kind() == TypeKind.BPCHAR || type.kind() == TypeKind.CITEXT)) {
+            throw DdlErrors.unsupported(
+                            "a unique index on %s with the operator class %s"
+                                    .formatted(type.withTypmod(-1).format(), name),
+                            0)
+                    .withHint("Index the expression (column::%s) instead.".formatted(input.name()));
         }
-        return index.withBtreeClasses(List.of());
     }
 
-    private static BtreeClass classOf(IndexElement element, SqlType type, DdlSession session) {
+    private static BtreeClass classOf(CreateIndex statement, IndexElement element, SqlType type) {
         QualifiedName written = element.operatorClass();
-        if (written == null || !fits(written.last(), type, session)) {
+        if (written == null) {
             return BtreeClass.DEFAULT;
         }
         String name = written.last();
-        if (!element.operatorClassOptions().isEmpty()) {
-            session.warn("22023", "operator class " + name + " has no options; they are ignored");
+        requireAccepts(statement.method(), name, type);
+        if (!element.operatorClassOptions().isEmpty() && !statement.method().equals("brin")) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "operator class " + name + " has no options");
+        }
+        if (!statement.method().equals("btree")) {
+            return BtreeClass.DEFAULT;
+        }
+        if (statement.unique()) {
+            requireOwnEquality(name, type);
         }
         String usual = type.kind() == TypeKind.VARCHAR ? "text_ops" : type.name() + "_ops";
         return NEVER_DEFAULT.contains(name) || (type.kind().isString() && !name.equals(usual))
@@ -87,8 +104,10 @@ final class BtreeOperatorClasses {
                 : BtreeClass.DEFAULT;
     }
 
-    /// Whether the class exists and accepts the type. Warns if not.
-    private static boolean fits(String name, SqlType type, DdlSession session) {
+    /// Throws unless the access method has the class, and the class accepts the type.
+    private static void requireAccepts(String method, String written, SqlType type) {
+        String name =
+                method.equals("brin") ? BRIN_SUFFIX.matcher(written).replaceFirst("_ops") : written;
         SqlType input = inputType(name);
         Boolean accepts =
                 switch (name) {
@@ -100,19 +119,17 @@ final class BtreeOperatorClasses {
                     default -> input == null ? null : Casts.isBinaryCoercible(type, input);
                 };
         if (accepts == null) {
-            session.warn(
-                    "42704",
-                    "operator class \"%s\" does not exist for access method \"btree\"; the default class is used"
-                            .formatted(name));
-            return false;
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT,
+                    "operator class \"%s\" does not exist for access method \"%s\""
+                            .formatted(written, method));
         }
         if (!accepts) {
-            session.warn(
-                    "42804",
-                    "operator class \"%s\" does not accept data type %s; the default class is used"
-                            .formatted(name, type.withTypmod(-1).format()));
+            throw new QuorateException(
+                    ErrorCode.DATATYPE_MISMATCH,
+                    "operator class \"%s\" does not accept data type %s"
+                            .formatted(written, type.withTypmod(-1).format()));
         }
-        return accepts;
     }
 
     /// The default class of a type is named after it. Null for an unknown class.
@@ -124,7 +141,8 @@ final class BtreeOperatorClasses {
                             case "bpchar_pattern_ops" -> "bpchar";
                             case "citext_pattern_ops" -> "citext";
                             case "cidr_ops" -> "inet";
-                            case "btree_hstore_ops" -> "hstore";
+                            case "hash_ltree_ops" -> "ltree";
+                            case "btree_hstore_ops", "hash_hstore_ops" -> "hstore";
                             default -> name.replaceFirst("_ops$", "");
                         });
         return type != null && name.endsWith("_ops") && Datums.isComparable(type) ? type : null;

@@ -24,13 +24,16 @@ import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.build.Expressions;
 import io.quorate.sql.parse.ast.build.Statements;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +53,7 @@ public final class ConstraintChanges {
             DdlSession session) {
         if (add.constraint() instanceof Constraint.Key key && key.usingIndex() != null) {
             IndexDescriptor index = IndexAdoption.find(key, key.usingIndex(), table, session);
-            if (key.deferral() != Constraint.Deferral.NOT_DEFERRABLE) {
-                new NotEnforcedConflicts(session).dropKeysUsing(index, table);
-            }
+
             indexes.adopt(key, index, table, session);
             return;
         }
@@ -78,11 +79,7 @@ public final class ConstraintChanges {
             addChecks(builder, !check.notValid(), table, session);
         }
         if (add.constraint() instanceof Constraint.ForeignKey key) {
-            new ConstraintFallbacks(session)
-                    .define(
-                            key.name(),
-                            key.notEnforced(),
-                            () -> addReference(key, builder, table, session));
+            addReference(key, builder, table, session);
         }
     }
 
@@ -125,6 +122,10 @@ public final class ConstraintChanges {
 
     void addKey(
             TableBuilder builder, TableBuilder.Key key, TableDescriptor table, DdlSession session) {
+        Name name = key.name();
+        if (name != null) {
+            refuseTaken(table, name.text(), true);
+        }
         if (key.primary()) {
             indexes.addPrimaryKey(builder, key, table, session);
         } else {
@@ -167,7 +168,9 @@ public final class ConstraintChanges {
                     shown + " is not a foreign key or check constraint");
         }
         if (table.hasNotEnforced(name)) {
-            session.notice("00000", shown + " is NOT ENFORCED, skipping");
+            throw new QuorateException(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "cannot validate NOT ENFORCED constraint");
         }
         NotNullDescriptor notNull = table.notNullNamed(name);
         if (notNull != null) {
@@ -176,7 +179,7 @@ public final class ConstraintChanges {
         }
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
         checks.replaceAll(check -> {
-            if (check.validated() || !check.isEnforced() || !check.name().equals(name)) {
+            if (check.validated() || !check.name().equals(name)) {
                 return check;
             }
             validate(check, table, session);
@@ -184,7 +187,7 @@ public final class ConstraintChanges {
         });
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         keys.replaceAll(key -> {
-            if (key.validated() || !key.isEnforced() || !key.name().equals(name)) {
+            if (key.validated() || !key.name().equals(name)) {
                 return key;
             }
             TableDescriptor referenced =
@@ -313,11 +316,7 @@ public final class ConstraintChanges {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_TABLE, "relation \"" + to + "\" already exists");
         }
-        refuseTaken(
-                found.hasNotEnforced(from)
-                        ? found
-                        : new NotEnforcedConflicts(session).freeName(to, found),
-                to);
+        refuseTaken(found, to);
         changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(changes, found);
         NotNullDescriptor notNull = table.notNullNamed(from);
@@ -325,10 +324,12 @@ public final class ConstraintChanges {
             changes.put(table.withNotNull(notNull.withName(to)));
             return;
         }
+        // Older tables can have several constraints of one name, and only one is renamed.
+        long oid = oidOf(from, table);
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
-        checks.replaceAll(check -> check.name().equals(from) ? check.withName(to) : check);
+        checks.replaceAll(check -> check.oid() == oid ? check.withName(to) : check);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
-        keys.replaceAll(key -> key.name().equals(from) ? key.withName(to) : key);
+        keys.replaceAll(key -> key.oid() == oid ? key.withName(to) : key);
         TableDescriptor renamed = isKey ? renamedIndex(table, from, to) : table;
         changes.put(renamed.withChecks(checks).withForeignKeys(keys));
     }
@@ -353,7 +354,29 @@ public final class ConstraintChanges {
         refuseTaken(table, name);
     }
 
-    static void refuseTaken(TableDescriptor table, String name) {
+    /// Throws 42710 if two constraints of a new table have one name.
+    public static void refuseRepeatedNames(TableDescriptor table) {
+        Set<String> names = new HashSet<>();
+        for (CheckDescriptor check : table.checks()) {
+            if (!names.add(check.name())) {
+                throw new QuorateException(
+                        ErrorCode.DUPLICATE_OBJECT,
+                        "check constraint \"" + check.name() + "\" already exists");
+            }
+        }
+        Stream.concat(
+                        table.indexes().stream()
+                                .flatMap(index -> Stream.ofNullable(index.constraint())),
+                        table.foreignKeys().stream().map(ForeignKeyDescriptor::name))
+                .forEach(name -> {
+                    if (!names.add(name)) {
+                        throw taken(table, name);
+                    }
+                });
+    }
+
+    /// Throws 42710 if the table has a constraint of this name.
+    public static void refuseTaken(TableDescriptor table, String name) {
         if (table.hasConstraint(name)) {
             throw taken(table, name);
         }

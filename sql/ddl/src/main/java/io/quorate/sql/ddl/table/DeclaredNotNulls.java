@@ -3,6 +3,8 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
@@ -95,15 +97,17 @@ public final class DeclaredNotNulls {
     /// Stores the constraints. That of a column whose flag is not set is NOT VALID.
     public void applyTo(TableDescriptor found, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        if (declared.isEmpty() || !changes.known().has(Difference.NAMED_NOT_NULL)) {
+        if (declared.isEmpty()) {
             return;
         }
-        for (Declared each : declared) {
-            if (each.name() != null) {
-                new NotEnforcedConflicts(session).freeName(each.name(), found);
-            }
-        }
         TableDescriptor table = TableChanges.current(changes, found);
+        if (!changes.known().has(Difference.NAMED_NOT_NULL)) {
+            declared.forEach(each -> requirePlain(each, table));
+            return;
+        }
+        declared.stream()
+                .filter(Declared::noInherit)
+                .forEach(each -> checkNoInherit(each.column(), table, changes.known()));
         Set<String> columns = new HashSet<>();
         Map<String, String> names = new HashMap<>();
         for (Declared each : declared) {
@@ -114,24 +118,45 @@ public final class DeclaredNotNulls {
             }
         }
         new NotNullNames(changes).complete(table, columns, noInheritColumns(), names);
-        declared.stream()
-                .filter(Declared::noInherit)
-                .forEach(each ->
-                        checkNoInherit(
-                                each.column(), TableChanges.current(changes, table), session));
     }
 
-    private static void checkNoInherit(String column, TableDescriptor table, DdlSession session) {
+    /// Throws 0A000 for a constraint that says more than the flag of its column can hold.
+    private static void requirePlain(Declared declared, TableDescriptor table) {
+        if (declared.noInherit() || !ColumnChanges.columnOf(table, declared.column()).notNull()) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "NOT NULL on column \"%s\" is %s, which needs POSTGRES_VERSION 18"
+                                    .formatted(
+                                            declared.column(),
+                                            declared.noInherit() ? "NO INHERIT" : "NOT VALID"))
+                    .withHint(
+                            "Run ALTER DATABASE with POSTGRES_VERSION 18, or write a CHECK constraint.");
+        }
+    }
+
+    /// Throws unless the column's one constraint can be NO INHERIT.
+    private void checkNoInherit(String column, TableDescriptor table, Schema schema) {
         if (table.hasPartitionKey()) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "not-null constraints on partitioned tables cannot be NO INHERIT");
         }
-        if (table.handsDownNotNull(ColumnChanges.columnOf(table, column))) {
-            session.notice(
-                    "01000",
-                    "NO INHERIT has no effect: column \"%s\" has an inheritable NOT NULL too"
+        if (!noInheritColumns().contains(column)) {
+            throw new QuorateException(
+                    ErrorCode.SYNTAX_ERROR,
+                    "conflicting NO INHERIT declaration for not-null constraint on column \"%s\""
                             .formatted(column));
+        }
+        NotNullDescriptor known = table.notNullOn(column);
+        if (known != null && !known.noInherit()) {
+            throw NotNullNames.inheritanceConflict(known, table);
+        }
+        if (!Hierarchy.notNullsAbove(column, table, schema).isEmpty()) {
+            throw new QuorateException(
+                            ErrorCode.DATATYPE_MISMATCH,
+                            "cannot define not-null constraint with NO INHERIT on column \"%s\""
+                                    .formatted(column))
+                    .withDetail("The column has an inherited not-null constraint.");
         }
     }
 

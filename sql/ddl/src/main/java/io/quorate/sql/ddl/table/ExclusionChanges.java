@@ -51,7 +51,7 @@ public final class ExclusionChanges {
         }
         requireMethod(written);
         changes.lock(DdlLock.ALTER, found);
-        TableDescriptor table = new NotEnforcedConflicts(session).freeName(written, found);
+        TableDescriptor table = TableChanges.current(changes, found);
         List<IndexElement> elements = new ArrayList<>();
         List<Integer> equal = new ArrayList<>();
         List<Integer> overlapping = new ArrayList<>();
@@ -124,6 +124,9 @@ public final class ExclusionChanges {
         boolean isGist = written.method().equals(GistElements.METHOD);
         if (written.method().equals("hash")) {
             GistElements.refuseOrder(element, "hash");
+        }
+        if (!isGist && element.operatorClass() != null) {
+            BtreeOperatorClasses.requireOwnEquality(element.operatorClass().last(), type);
         }
         IndexElement taken =
                 isGist ? GistElements.ordered(element, type, changes.known()) : element;

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnOrder;
+import io.quorate.sql.catalog.part.IndexAttribute.BtreeClass;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -60,13 +61,11 @@ final class IndexAdoption {
         }
         if (key.deferral() != Constraint.Deferral.NOT_DEFERRABLE
                 && schema.referencesTo(table).stream()
-                        .anyMatch(each ->
-                                each.key().isEnforced()
-                                        && each.key().referencedIndex() == index.oid())) {
+                        .anyMatch(each -> each.key().referencedIndex() == index.oid())) {
             throw DdlErrors.unsupported(
                     "a deferrable constraint on an index that a foreign key uses", key.position());
         }
-        return BtreeOperatorClasses.forConstraint(index, session);
+        return index;
     }
 
     private static @Nullable String unfitState(
@@ -97,7 +96,8 @@ final class IndexAdoption {
             ColumnOrder usual =
                     ColumnOrder.of(table.columnsOf(index).get(i), schema.defaultLocale());
             if (own.options() != usual.options()
-                    || Collation.conflict(own.collation(), usual.collation())) {
+                    || Collation.conflict(own.collation(), usual.collation())
+                    || !index.btreeClass(i).equals(BtreeClass.DEFAULT)) {
                 return "index "
                         + quoted
                         + " column number "

@@ -26,7 +26,6 @@ import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
@@ -115,7 +114,7 @@ public final class IndexChanges {
         hidden.replaceAll(column -> IndexCollations.derived(column, table, session));
         List<ColumnDescriptor> all = new ArrayList<>(table.columns());
         all.addAll(hidden);
-        requireOwnEquality(statement, ids, all);
+
         long oid = meta.allocateIds(2);
         IndexDescriptor index =
                 new IndexDescriptor(
@@ -149,7 +148,7 @@ public final class IndexChanges {
             index = index.withHashBuckets(HashSharding.bucketsIn(statement.storage()));
             index = new KeptHints(session).applied(index, statement.storage());
             indexed.forEach(TableBuilder::requireIndexable);
-            index = BtreeOperatorClasses.applied(statement, index, indexed, session);
+            index = BtreeOperatorClasses.applied(statement, index, indexed);
         }
         StorageHints.accept(
                 isVector ? List.of() : HashSharding.others(statement.storage()),
@@ -224,28 +223,6 @@ public final class IndexChanges {
             add(changes, table, copy, session);
         }
         return copy;
-    }
-
-    /// The operator class of a key does not change its equality, while one of `text` would change which keys of `citext` are duplicates.
-    ///
-    /// @param ids of the columns of the statement's elements
-    private static void requireOwnEquality(
-            CreateIndex statement, List<Integer> ids, List<ColumnDescriptor> columns) {
-        for (int i = 0; statement.unique() && i < ids.size(); i++) {
-            int id = ids.get(i);
-            QualifiedName written = statement.elements().get(i).operatorClass();
-            if (written != null
-                    && !written.last().startsWith(SqlType.CITEXT.name())
-                    && columns.stream()
-                            .anyMatch(each ->
-                                    each.id() == id && each.type().sameTypeAs(SqlType.CITEXT))) {
-                throw DdlErrors.unsupported(
-                                "a unique index on citext with the operator class "
-                                        + written.last(),
-                                written.position())
-                        .withHint("Index the expression (column::text) instead.");
-            }
-        }
     }
 
     private static ColumnOrder orderOf(IndexElement element) {

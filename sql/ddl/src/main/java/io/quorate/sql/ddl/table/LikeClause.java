@@ -231,7 +231,7 @@ public final class LikeClause {
             ExclusionChanges.refuseCopyToPartitioned(index, made);
             IndexDescriptor copy =
                     indexes.copy(index, table, TableChanges.current(changes, made), false, session);
-            PartitionKeys.checkKeys(TableChanges.current(changes, made), session);
+            PartitionKeys.checkKeys(TableChanges.current(changes, made));
             String comment =
                     schema.comments()
                             .get(new CommentTarget(CommentTarget.RELATION, index.oid(), 0));

@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.Partitioning.Partition;
 import io.quorate.sql.ddl.collation.IndexCollations;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
 import java.util.ArrayList;
@@ -21,8 +20,8 @@ public final class PartitionKeys {
     private PartitionKeys() {}
 
     /// 0A000 for a unique index that does not tell in which partition a row is, as each of them would have
-    /// one of its own in PostgreSQL. A deferrable unique constraint gets a warning instead, because release 0.5.0 accepted it.
-    public static void checkKeys(TableDescriptor table, DdlSession session) {
+    /// one of its own in PostgreSQL.
+    public static void checkKeys(TableDescriptor table) {
         Partitioning parts = table.partitioning();
         Set<Long> ofPartitions =
                 parts == null ? Set.of() : Partitioning.ownIndexes(parts.partitions().stream());
@@ -31,21 +30,7 @@ public final class PartitionKeys {
                         index.isDistinct()
                                 && !index.columnIds().isEmpty()
                                 && !ofPartitions.contains(index.oid()))
-                .forEach(index -> {
-                    try {
-                        checkIndex(index, table);
-                    } catch (QuorateException refusal) {
-                        if (index.unique()
-                                || index.isPrimaryKey()
-                                || refusal.code() != ErrorCode.FEATURE_NOT_SUPPORTED) {
-                            throw refusal;
-                        }
-                        session.warn(
-                                "01000",
-                                "constraint \"%s\" holds only within each partition: %s"
-                                        .formatted(index.name(), refusal.message()));
-                    }
-                });
+                .forEach(index -> checkIndex(index, table));
     }
 
     private static void checkIndex(IndexDescriptor index, TableDescriptor table) {

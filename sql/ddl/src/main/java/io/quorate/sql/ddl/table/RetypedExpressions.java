@@ -10,7 +10,6 @@ import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.stored.BoundForms;
@@ -48,12 +47,7 @@ final class RetypedExpressions {
     }
 
     private TableDescriptor fitAll() {
-        List<CheckDescriptor> checks = new ArrayList<>();
-        ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
-        for (CheckDescriptor check : after.checks()) {
-            fallbacks.define(
-                    new Name(check.name(), 0), !check.isEnforced(), () -> checks.add(fit(check)));
-        }
+        List<CheckDescriptor> checks = after.checks().stream().map(this::fit).toList();
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : after.columns()) {
             String sql = column.defaultSql();

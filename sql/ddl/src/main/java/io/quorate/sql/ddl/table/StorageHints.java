@@ -80,10 +80,15 @@ public final class StorageHints {
 
     static void accept(AlterAction.ColumnHint hint, TableDescriptor table, DdlSession session) {
         ColumnChanges.columnOf(table, hint.column().text());
-        int space = hint.hint().indexOf(' ');
-        String value = hint.hint().substring(space + 1);
+        acceptOfColumn(hint.hint(), session);
+    }
+
+    /// Checks a column's hint, which is a keyword and its value.
+    static void acceptOfColumn(String hint, DdlSession session) {
+        int space = hint.indexOf(' ');
+        String value = hint.substring(space + 1);
         String error =
-                switch (hint.hint().substring(0, Math.max(space, 0))) {
+                switch (hint.substring(0, Math.max(space, 0))) {
                     case "statistics" ->
                             Integer.parseInt(value) < -1
                                     ? "statistics target " + value + " is too low"
@@ -101,7 +106,7 @@ public final class StorageHints {
         if (error != null) {
             throw new QuorateException(ErrorCode.INVALID_PARAMETER_VALUE, error);
         }
-        session.notice("01000", "\"" + hint.hint() + "\" has no effect");
+        session.notice("01000", "\"" + hint + "\" has no effect");
     }
 
     public static void accept(List<Option> options, @Nullable Name tablespace, DdlSession session) {

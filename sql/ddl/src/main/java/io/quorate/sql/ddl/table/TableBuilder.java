@@ -36,7 +36,6 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -212,15 +211,12 @@ public final class TableBuilder {
                 column.withCollation(
                         ColumnCollations.of(definition.collation(), type, made, session));
         column = column.withDimensions(definition.type().arrayBounds().size());
+        ColumnClauses.check(definition, tableName);
         if (isSerial) {
             column = column.withDefault(nextOf(ownSequence(column, type, List.of())));
         }
         for (Constraint constraint : definition.constraints()) {
             column = constrain(column, constraint);
-        }
-        if (definition.constraints().stream().anyMatch(Constraint.Null.class::isInstance)
-                && column.notNull()) {
-            noteIgnored("NULL of the NOT NULL column \"" + name + "\"");
         }
         add(column, known);
     }
@@ -280,6 +276,7 @@ public final class TableBuilder {
             }
             column = constrain(column, constraint);
         }
+        ColumnClauses.check(definition, tableName);
         inherited.remove(name);
         columns.set(known, overridden(above, column));
     }
@@ -443,11 +440,12 @@ public final class TableBuilder {
             case Constraint.Exclude exclude -> exclusions.add(exclude);
             case Constraint.NotNullOn written ->
                     notNullColumns.add(DeclaredNotNulls.columnOf(written));
-            case Constraint.WithoutEffect clause -> noteIgnored(clause.subject());
+
             case Constraint.NotNull _,
                     Constraint.Null _,
                     Constraint.Default _,
                     Constraint.Generated _,
+                    Constraint.StorageHint _,
                     Constraint.Identity _ ->
                     throw DdlErrors.unsupported(
                             "this constraint on a table", constraint.position());
@@ -554,15 +552,7 @@ public final class TableBuilder {
     }
 
     public List<CheckDescriptor> buildChecks(TableDescriptor table) {
-        ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
-        List<CheckDescriptor> built = new ArrayList<>();
-        // Enforced constraints take their default names first, as in release 0.5.0.
-        checks.sort(Comparator.comparing(check -> !check.isEnforced()));
-        for (PendingCheck check : checks) {
-            fallbacks.define(
-                    check.name(), !check.isEnforced(), () -> built.add(buildCheck(check, table)));
-        }
-        return built;
+        return checks.stream().map(check -> buildCheck(check, table)).toList();
     }
 
     private CheckDescriptor buildCheck(PendingCheck check, TableDescriptor table) {
@@ -589,16 +579,7 @@ public final class TableBuilder {
 
     /// The foreign keys of a table that is there in all other respects.
     public List<ForeignKeyDescriptor> buildReferences(TableDescriptor itself, Schema schema) {
-        ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
-        List<ForeignKeyDescriptor> built = new ArrayList<>();
-        references.sort(Comparator.comparing(reference -> reference.written().notEnforced()));
-        for (PendingReference reference : references) {
-            fallbacks.define(
-                    reference.written().name(),
-                    reference.written().notEnforced(),
-                    () -> built.add(buildReference(reference, itself, schema)));
-        }
-        return built;
+        return references.stream().map(each -> buildReference(each, itself, schema)).toList();
     }
 
     private ForeignKeyDescriptor buildReference(
@@ -614,35 +595,50 @@ public final class TableBuilder {
                 newIds.getAsLong(),
                 name != null
                         ? name.text()
-                        : defaultName(
-                                String.join("_", reference.columns()),
-                                "fkey",
-                                !written.notEnforced()));
+                        : defaultName(String.join("_", reference.columns()), "fkey", itself));
     }
 
-    private String defaultName(String columnNames, String label, boolean isEnforced) {
-        return isEnforced
-                ? names.chooseEnforced(schemaName, tableName, columnNames, label)
-                : names.chooseConstraint(schemaName, tableName, columnNames, label);
+    /// Chooses the name of a check or foreign key.
+    private String defaultName(String columnNames, String label, TableDescriptor table) {
+        String name;
+        do {
+            name = names.chooseConstraint(schemaName, tableName, columnNames, label);
+            // The table may have gained constraints since this builder was made.
+        } while (table.hasConstraint(name) || isWritten(name));
+        return name;
+    }
+
+    /// Chooses the name of a key, which its index shares.
+    private String keyName(String columnNames, String label) {
+        String name;
+        do {
+            name = names.choose(schemaName, tableName, columnNames, label);
+        } while (schema.hasConstraint(schemaName, name) || isWritten(name));
+        return name;
+    }
+
+    /// Whether the statement gives this name to a check or foreign key.
+    private boolean isWritten(String name) {
+        return Stream.concat(
+                        checks.stream().flatMap(each -> Stream.ofNullable(each.name())),
+                        references.stream()
+                                .flatMap(each -> Stream.ofNullable(each.written().name())))
+                .anyMatch(written -> written.text().equals(name));
     }
 
     /// A check is named after its column if it has just one, wherever it stands.
     private String checkName(PendingCheck check, TableDescriptor table) {
         Set<String> named = StoredExpressions.columns(check.condition());
-        String column = named.size() == 1 ? named.iterator().next() : "";
-        String name;
-        do {
-            // The table may have gained checks since this builder was made.
-            name = defaultName(column, "check", check.isEnforced());
-        } while (table.hasConstraint(name));
-        return name;
+        return defaultName(named.size() == 1 ? named.iterator().next() : "", "check", table);
     }
 
     private IndexDescriptor plainIndex(PendingIndex index, int keyId) {
         IndexDescriptor source = index.source();
         List<Integer> ids =
                 index.columns().stream().map(name -> columnOf(name, columns, 0).id()).toList();
-        String name = chosenName(index.columns(), index.included(), "idx");
+        String name =
+                names.choose(
+                        schemaName, tableName, joined(index.columns(), index.included()), "idx");
         IndexDescriptor copy =
                 new IndexDescriptor(
                                 newIds.getAsLong(),
@@ -684,9 +680,9 @@ public final class TableBuilder {
         if (written != null) {
             name = names.take(schemaName, written.text());
         } else if (key.primary()) {
-            name = names.choose(schemaName, tableName, "", "pkey");
+            name = keyName("", "pkey");
         } else {
-            name = chosenName(key.columns(), key.included(), "key");
+            name = keyName(joined(key.columns(), key.included()), "key");
         }
         return new IndexDescriptor(indexOid, keyId, name, true, key.primary(), ids, name)
                 .withOrders(
@@ -704,10 +700,10 @@ public final class TableBuilder {
                 .including(includedIds(key.included(), of, key.position()));
     }
 
-    private String chosenName(List<String> ofIndex, List<String> included, String kind) {
+    /// Joins the columns of an index for its default name.
+    private static String joined(List<String> ofIndex, List<String> included) {
         List<String> all = Stream.concat(ofIndex.stream(), included.stream()).toList();
-        return names.choose(
-                schemaName, tableName, String.join("_", IndexDescriptor.columnNames(all)), kind);
+        return String.join("_", IndexDescriptor.columnNames(all));
     }
 
     private static List<Integer> includedIds(
@@ -768,12 +764,13 @@ public final class TableBuilder {
     private ColumnDescriptor constrain(ColumnDescriptor column, Constraint constraint) {
         return switch (constraint) {
             case Constraint.NotNull _, Constraint.NotNullOn _ -> column.withNotNull(true);
-            case Constraint.WithoutEffect _ -> {
-                constraint(constraint);
+            case Constraint.StorageHint clause -> {
+                StorageHints.acceptOfColumn(clause.hint(), session);
                 yield column;
             }
             case Constraint.Null _ -> column;
-            case Constraint.Default value -> withDefault(column, value);
+            case Constraint.Default value ->
+                    column.withDefault(StoredExpressions.draft(value.value()));
             case Constraint.Check check -> {
                 check(check);
                 yield column;
@@ -793,48 +790,7 @@ public final class TableBuilder {
         };
     }
 
-    private ColumnDescriptor withDefault(ColumnDescriptor column, Constraint.Default value) {
-        if (column.isGenerated()) {
-            throw new QuorateException(
-                            ErrorCode.SYNTAX_ERROR,
-                            "both default and generation expression specified for column \"%s\" of table \"%s\""
-                                    .formatted(column.name(), tableName))
-                    .withPosition(value.position());
-        }
-        if (column.identity() == Identity.NONE) {
-            noteReplacedDefault(column);
-        } else {
-            session.notice(
-                    "01000",
-                    "the default of column \"%s\" replaces the sequence of its identity"
-                            .formatted(column.name()));
-        }
-        return column.withDefault(StoredExpressions.draft(value.value()));
-    }
-
-    private void noteReplacedDefault(ColumnDescriptor column) {
-        if (column.defaultSql() != null) {
-            noteIgnored("the earlier default of column \"" + column.name() + "\"");
-        }
-    }
-
-    private void noteIgnored(String subject) {
-        session.notice("01000", subject + " has no effect, and is not kept");
-    }
-
     private ColumnDescriptor generated(ColumnDescriptor column, Constraint.Generated generated) {
-        if (column.defaultSql() != null) {
-            throw new QuorateException(
-                            ErrorCode.SYNTAX_ERROR,
-                            "both "
-                                    + (column.identity() == Identity.NONE ? "default" : "identity")
-                                    + " and generation expression specified for column \""
-                                    + column.name()
-                                    + "\" of table \""
-                                    + tableName
-                                    + "\"")
-                    .withPosition(generated.position());
-        }
         if (generated.isVirtual()) {
             session.notice("01000", "virtual generated column \"" + column.name() + "\" is stored");
         }
@@ -877,7 +833,7 @@ public final class TableBuilder {
 
     /// With a sequence of its own.
     ColumnDescriptor identity(ColumnDescriptor column, Constraint.Identity identity) {
-        noteReplacedDefault(column);
+
         SequenceDescriptor sequence = ownSequence(column, column.type(), identity.options());
         return column.withNotNull(true)
                 .withDefault(nextOf(sequence))

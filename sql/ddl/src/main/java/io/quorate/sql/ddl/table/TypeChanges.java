@@ -31,6 +31,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +56,8 @@ final class TypeChanges {
                 rewritten.add(table);
             }
         }
-        tables.forEach(
-                table -> checkReferences(TableChanges.current(changes, table), changes.known()));
+        tables.forEach(table ->
+                checkReferences(actions, TableChanges.current(changes, table), changes.known()));
         rewritten.forEach(table ->
                 validateReferences(actions, TableChanges.current(changes, table), session));
     }
@@ -117,7 +118,7 @@ final class TypeChanges {
             }
         }
         if (isAlone) {
-            checkReferences(after, changes.known());
+            checkReferences(actions, after, changes.known());
         }
         KeptRows kept = new KeptRows(before, after, session);
         if (kept.areValid(using)) {
@@ -265,6 +266,7 @@ final class TypeChanges {
             index.method()
                     .sortColumns(typed.columnsOf(index), index)
                     .forEach(TableBuilder::requireIndexable);
+            BtreeOperatorClasses.requireTypes(index, before, typed);
         }
         Schema schema = session.changes().known();
         ExclusionChanges.requireTypes(typed, schema);
@@ -273,20 +275,23 @@ final class TypeChanges {
                 typed.secondary().stream()
                         .map(index ->
                                 InvertedIndexes.retyped(index, before, typed, session.changes()))
-                        .map(index -> BtreeOperatorClasses.retyped(index, typed, session))
                         .toList());
     }
 
-    private static void checkReferences(TableDescriptor after, Schema schema) {
+    /// Compares the types of the foreign keys that use a changed column.
+    private static void checkReferences(
+            List<AlterType> actions, TableDescriptor after, Schema schema) {
+        List<Integer> changed = actions.stream().map(each -> columnOf(after, each).id()).toList();
         for (ForeignKeyDescriptor key : after.foreignKeys()) {
             boolean isOwn = key.referencedTable() == after.oid();
             TableDescriptor referenced = isOwn ? after : schema.table(key.referencedTable());
-            if (referenced != null && key.isEnforced()) {
+            if (referenced != null && (isOwn || !Collections.disjoint(changed, key.columnIds()))) {
                 ForeignKeys.checkTypes(key, after, referenced);
             }
         }
         for (Schema.Reference reference : schema.referencesTo(after)) {
-            if (reference.table().oid() != after.oid() && reference.key().isEnforced()) {
+            if (reference.table().oid() != after.oid()
+                    && !Collections.disjoint(changed, reference.key().referencedColumnIds())) {
                 ForeignKeys.checkTypes(reference.key(), reference.table(), after);
             }
         }

@@ -71,7 +71,7 @@ public final class TriggerChanges {
         if (old != null) {
             TriggerRules.requireReplaceable(old, table, create.orReplace(), false);
         }
-        if (constraint != null && table.hasConstraint(name) && !table.hasNotEnforced(name)) {
+        if (constraint != null && table.hasConstraint(name)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_OBJECT,
                     "constraint \"%s\" for relation \"%s\" already exists"

@@ -113,25 +113,14 @@ public final class DomainChanges {
         if (!(constraint instanceof Constraint.Check check) || check.notEnforced()) {
             throw DdlErrors.unsupported("this constraint on a domain", constraint.position());
         }
-        if (check.name() != null && hasCheck(domain, check.name())) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_OBJECT,
-                    "constraint \""
-                            + check.name().text()
-                            + "\" for domain \""
-                            + domain.name()
-                            + "\" already exists");
-        }
+        String name = UserTypes.checkName(check.name(), domain.name(), domain.checks());
         String sql = session.definitions().domainCheck(check.condition(), domain.type());
         if (!check.notValid()) {
             validate(sql, domain, session);
         }
         List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
         checks.add(
-                new CheckDescriptor(
-                                meta.allocateIds(1),
-                                UserTypes.checkName(check.name(), domain.name(), checks),
-                                sql)
+                new CheckDescriptor(meta.allocateIds(1), name, sql)
                         .withValidated(!check.notValid()));
         return domain.withChecks(checks);
     }

@@ -17,7 +17,6 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.CompositeBounds;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
-import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,9 +62,6 @@ public final class RowTypeUsers {
             if (now != null) {
                 protectBounds(old, old.rowType().type(), now.rowType().type(), session);
                 protectComputedValues(old, now, session);
-                if (changesType(old, now)) {
-                    new NotEnforcedConflicts(session).dropUnfitChecks(now);
-                }
             }
             if (!isEmbedded(old, after)) {
                 continue;

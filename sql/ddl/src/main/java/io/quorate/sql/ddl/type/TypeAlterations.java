@@ -21,7 +21,6 @@ import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
-import io.quorate.sql.ddl.table.NotEnforcedConflicts;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.AlterComposite;
 import io.quorate.sql.parse.ast.ObjectStatement.AttributeAction;
@@ -189,7 +188,7 @@ public final class TypeAlterations {
     /// Values that are there are not converted.
     private static void refuseUsed(TypeDescriptor type, DdlSession session) {
         EmbeddedTypes.refuseStored(type, session);
-        new NotEnforcedConflicts(session).dropChecksUsing(type);
+
         Schema schema = session.changes().known();
         if (schema.referrersOf(type).stream().anyMatch(user -> isUsedInSql(type, user, schema))) {
             throw new QuorateException(

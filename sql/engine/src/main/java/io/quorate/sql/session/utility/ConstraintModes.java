@@ -97,9 +97,7 @@ final class ConstraintModes {
         }
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
             if (key.name().equals(name)) {
-                if (key.isEnforced()) {
-                    requireDeferrable(key.deferral(), name);
-                }
+                requireDeferrable(key.deferral(), name);
                 found.add(key.oid());
             }
         }

@@ -9,11 +9,6 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Constraint extends Node {
     @Nullable Name name();
 
-    /// Whether it is a check or foreign key that is NOT ENFORCED.
-    default boolean notEnforced() {
-        return false;
-    }
-
     record NotNull(@Nullable Name name, int position) implements Constraint {}
 
     /// The forms of NOT NULL that PostgreSQL 18 adds: as a table constraint, NO INHERIT and NOT VALID.
@@ -27,10 +22,10 @@ public sealed interface Constraint extends Node {
             int position)
             implements Constraint {}
 
-    /// A clause that restricts no row, and is not kept.
+    /// The STORAGE or COMPRESSION clause of a column.
     ///
-    /// @param subject what the notice calls it
-    record WithoutEffect(@Nullable Name name, String subject, int position) implements Constraint {}
+    /// @param hint the keyword and its value
+    record StorageHint(@Nullable Name name, String hint, int position) implements Constraint {}
 
     /// `NULL`: allowed, the default.
     record Null(@Nullable Name name, int position) implements Constraint {}

@@ -2,6 +2,7 @@ package io.quorate.tests.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.internal.PartialRestore.Selection;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +16,34 @@ class ConstraintBackupTest {
             "CREATE TABLE t (id int PRIMARY KEY INITIALLY DEFERRED, n int REFERENCES p NOT ENFORCED CHECK (n < 0) NOT ENFORCED)";
     private static final String DEFINITIONS =
             "SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 't'::regclass ORDER BY 1";
+
+    @Test
+    void definitionsThatAreNowRefusedSurviveARestore(@TempDir Path directory) {
+        String everything =
+                """
+                SELECT conname || pg_get_constraintdef(oid) FROM pg_constraint WHERE oid >= 16384
+                UNION ALL SELECT indexdef FROM pg_indexes WHERE schemaname = 'public'
+                UNION ALL SELECT s::text FROM seat s UNION ALL SELECT c::text FROM coupon c
+                UNION ALL SELECT b::text FROM bin b UNION ALL SELECT b::text FROM box b ORDER BY 1
+                """;
+        try (BackupCluster cluster = new BackupCluster(1, 0)) {
+            cluster.load("invalid-definitions", VersionRange.SUPPORTED);
+            cluster.client(() -> {
+                List<String> original = cluster.sql(everything);
+                assertThat(original).contains("(1,7)", "(2,7)", "cCHECK ((a < 9))");
+                cluster.backup(directory, false, Duration.ZERO);
+                cluster.sql("DROP TABLE twice, seat, coupon, box, bin");
+                for (String table : List.of("twice", "seat", "coupon", "box", "bin")) {
+                    cluster.restorePart(
+                            directory, null, new Selection("quorate", table, null, null));
+                }
+                cluster.restorePart(directory, null, new Selection("quorate", null, "copy", null));
+                assertThat(cluster.sql(everything)).isEqualTo(original);
+                assertThat(cluster.sql(1, "copy", everything)).isEqualTo(original);
+                return true;
+            });
+        }
+    }
 
     @Test
     void statesSurviveARestore(@TempDir Path directory) {

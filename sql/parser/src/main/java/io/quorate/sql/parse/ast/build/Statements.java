@@ -1,15 +1,12 @@
 package io.quorate.sql.parse.ast.build;
 
 import io.quorate.sql.parse.ast.Compound;
-import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SortItem;
-import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TypeName;
 import java.util.ArrayList;
@@ -25,17 +22,6 @@ public final class Statements {
 
     public static QualifiedName name(String schema, String name) {
         return new QualifiedName(List.of(schema, name), NO_POSITION);
-    }
-
-    /// Returns the statement with empty clauses in place of its NOT ENFORCED constraints.
-    public static Node withoutNotEnforced(Statement statement) {
-        return Trees.rewrite(
-                statement,
-                node ->
-                        node instanceof Constraint written && written.notEnforced()
-                                ? new Constraint.WithoutEffect(
-                                        written.name(), "", written.position())
-                                : node);
     }
 
     /// `SELECT CAST(value AS type)`.
