@@ -36,6 +36,11 @@ public record AggregateCall(
         return resolved.function();
     }
 
+    /// Whether a user has defined the aggregate. Only then is its name qualified.
+    public boolean isUserDefined() {
+        return function().name().contains(".");
+    }
+
     public SqlType type() {
         return resolved.resultType();
     }

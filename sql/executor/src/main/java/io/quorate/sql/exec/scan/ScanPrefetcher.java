@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
@@ -67,7 +68,13 @@ final class ScanPrefetcher {
                         && access.operands()
                                 .noneMatch(operand ->
                                         Exprs.isVolatile(operand.expr())
-                                                || !operand.subplans().isEmpty());
+                                                || !operand.subplans().isEmpty()
+                                                || passesArgumentsToRoutine(operand.expr()));
+    }
+
+    /// A condition may keep the arguments of a later invocation from the routine.
+    private static boolean passesArgumentsToRoutine(Expr operand) {
+        return Exprs.callsRoutine(operand) && Exprs.any(operand, Expr.Correlated.class::isInstance);
     }
 
     /// @param expectedRows 0 if unknown

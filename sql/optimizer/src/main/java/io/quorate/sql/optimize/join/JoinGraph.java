@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rels;
+import io.quorate.sql.optimize.normalize.NullRejection;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.rel.MultiJoin;
 import io.quorate.sql.optimize.rel.Nodes;

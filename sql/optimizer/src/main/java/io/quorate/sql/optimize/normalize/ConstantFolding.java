@@ -40,6 +40,15 @@ public final class ConstantFolding {
         if (folded instanceof Rel.Join join && Exprs.callsRoutine(join.condition())) {
             folded = join.mapExpressions(ConditionOrder::cheapFirst);
         }
+        if (folded instanceof Rel.Lateral join) {
+            folded =
+                    new Rel.Lateral(
+                            join.kind(),
+                            join.left(),
+                            join.right(),
+                            join.arguments(),
+                            ConditionOrder.cheapFirst(join.condition()));
+        }
         if (folded instanceof Rel.Project project) {
             return DeadCalls.withoutSideEffects(project);
         }

@@ -25,6 +25,7 @@ public final class Disjunctions {
         return same instanceof Rel.Filter
                         || same instanceof Rel.SecuredScan
                         || same instanceof Rel.Join
+                        || same instanceof Rel.Lateral
                 ? same.mapExpressions(Disjunctions::factored)
                 : same;
     }

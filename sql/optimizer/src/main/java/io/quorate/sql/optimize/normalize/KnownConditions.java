@@ -35,7 +35,13 @@ public final class KnownConditions {
             case Rel.SetOperation union when union.kind() == Rel.SetKind.UNION && union.all() ->
                     known;
             case Rel.With with when input == with.tables().size() -> known;
-            case Rel.Lateral lateral -> within(known, 0, lateral.left().types().size());
+            case Rel.Lateral lateral ->
+                    within(
+                            lateral.kind() == JoinKind.INNER
+                                    ? and(known, lateral.condition())
+                                    : known,
+                            0,
+                            lateral.left().types().size());
             case Rel.Join join -> ofSide(join, known, input == 0);
             default -> List.of();
         };

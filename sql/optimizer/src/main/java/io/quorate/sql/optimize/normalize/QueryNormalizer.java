@@ -25,8 +25,9 @@ public final class QueryNormalizer {
         if (rules.contains(PlannerRule.POSTPONE_SUBQUERIES)) {
             folded = LateSubqueries.postponed(folded);
         }
-        return rules.contains(PlannerRule.FACTOR_CONDITIONS)
-                ? Disjunctions.factored(folded)
-                : folded;
+        return LateralGuards.placed(
+                rules.contains(PlannerRule.FACTOR_CONDITIONS)
+                        ? Disjunctions.factored(folded)
+                        : folded);
     }
 }

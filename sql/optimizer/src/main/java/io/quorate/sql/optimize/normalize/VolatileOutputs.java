@@ -2,11 +2,14 @@ package io.quorate.sql.optimize.normalize;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.GuardedConditions;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.SortKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Moves the volatile output columns of a query block above its ORDER BY and DISTINCT ON, so that they are
 /// computed in the order of the result and not for rows beyond LIMIT. Sort keys stay below. Stable outputs move too,
@@ -14,7 +17,7 @@ import java.util.List;
 ///
 /// This is semantics, not optimization. It must see the binder's tree, where the projection directly under a
 /// sort is the select list of the same block.
-final class VolatileOutputs {
+public final class VolatileOutputs {
     private VolatileOutputs() {}
 
     /// Subqueries and lateral sides are rewritten when they are planned.
@@ -24,7 +27,7 @@ final class VolatileOutputs {
                 && sort.input() instanceof Rel.Project project
                 && isVolatile(project)) {
             return split(
-                    project,
+                    withGuarded(project),
                     sort.keys(),
                     rel instanceof Rel.Distinct distinct ? distinct.slots() : List.of());
         }
@@ -38,6 +41,33 @@ final class VolatileOutputs {
             case Rel.Filter filter -> filtered(filter.input(), filter.condition());
             default -> done;
         };
+    }
+
+    /// Returns outputs with the expressions of their input in place of its columns, if one that may
+    /// fail is read conditionally, as by CASE. Otherwise returns null.
+    public static @Nullable List<Expr> withGuarded(List<Expr> outputs, List<Expr> input) {
+        Predicate<Expr> isGuard =
+                each ->
+                        (each instanceof Expr.Case
+                                        || each instanceof Expr.CaseOf
+                                        || each instanceof Expr.Coalesce
+                                        || each instanceof Expr.And
+                                        || each instanceof Expr.Or)
+                                && Exprs.slots(each).stream()
+                                        .mapToObj(input::get)
+                                        .anyMatch(GuardedConditions::mayFail);
+        return outputs.stream().anyMatch(each -> Exprs.any(each, isGuard))
+                        && input.stream().noneMatch(Exprs::hasSideEffects)
+                ? outputs.stream().map(each -> Exprs.replaceColumns(each, input)).toList()
+                : null;
+    }
+
+    private static Rel.Project withGuarded(Rel.Project project) {
+        if (!(project.input() instanceof Rel.Project view)) {
+            return project;
+        }
+        List<Expr> outputs = withGuarded(project.expressions(), view.expressions());
+        return outputs == null ? project : withGuarded(new Rel.Project(view.input(), outputs));
     }
 
     /// A condition on the other columns of a subquery or view is applied before its volatile outputs.

@@ -1,8 +1,10 @@
 package io.quorate.sql.optimize.rewrite;
 
 import io.quorate.sql.algebra.AggregateCall;
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.GuardedConditions;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rels;
@@ -38,16 +40,41 @@ public record GroupedQuery(
     }
 
     /// Whether this form can beat the plan for one set of arguments. Aggregates always can. Other
-    /// forms would hold rows that an index or a system view finds as quickly, and a routine may raise
-    /// errors for rows that no argument asks for.
+    /// forms would hold rows that an index or a system view finds as quickly.
+    ///
+    /// No routine may get a row that no argument asks for. Only a policy may, where a single
+    /// aggregate would test it for the whole table too.
     public boolean improves(PlanNode single) {
-        boolean[] callsRoutine = new boolean[1];
+        boolean readsAll = !calls.isEmpty() && !searches(single);
+        boolean[] runsAhead = new boolean[1];
         Rels.walk(
-                all,
+                readsAll ? all.inputs().getFirst() : all,
                 each ->
-                        callsRoutine[0] |=
-                                Rels.expressions(each).stream().anyMatch(Exprs::callsRoutine));
-        return !calls.isEmpty() || (!callsRoutine[0] && !searches(single));
+                        runsAhead[0] |=
+                                !(readsAll && each instanceof Rel.SecuredScan)
+                                        && (hasUserAggregate(each)
+                                                || Rels.expressions(each).stream()
+                                                        .anyMatch(
+                                                                GroupedQuery::callsRoutineByRow)));
+        return !runsAhead[0] && (!calls.isEmpty() || !searches(single));
+    }
+
+    /// Whether the row decides the arguments of a routine, or whether the routine is called.
+    private static boolean callsRoutineByRow(Expr expr) {
+        return Exprs.any(
+                expr,
+                each ->
+                        switch (each) {
+                                    case Expr.Case _, Expr.CaseOf _, Expr.Coalesce _, Expr.Or _ ->
+                                            Exprs.callsRoutine(each);
+                                    default -> Exprs.callsItself(each, Callee::runsStatements);
+                                }
+                                && !Exprs.slots(each).isEmpty());
+    }
+
+    private static boolean hasUserAggregate(Rel rel) {
+        return rel instanceof Rel.Aggregate aggregate
+                && aggregate.calls().stream().anyMatch(AggregateCall::isUserDefined);
     }
 
     /// Whether a plan finds rows by its arguments.
@@ -76,10 +103,17 @@ public record GroupedQuery(
             return null;
         }
         Rel input = rel.inputs().getFirst();
-        Correlation correlation =
-                rel instanceof Rel.Project || rel instanceof Rel.Aggregate
-                        ? Correlation.of(input)
-                        : null;
+        boolean isReader = rel instanceof Rel.Project || rel instanceof Rel.Aggregate;
+        if (isReader
+                && input instanceof Rel.Filter filter
+                && filter.input() instanceof Rel.Project view
+                && view.expressions().stream().anyMatch(GroupedQuery::callsRoutineByRow)) {
+            // The routines in the columns of a view move to the reader, which sees only matches.
+            UnaryOperator<Expr> inlined = expr -> Exprs.replaceColumns(expr, view.expressions());
+            Rel rows = new Rel.Filter(view.input(), inlined.apply(filter.condition()));
+            return divide(rel.mapExpressions(inlined).withInputs(List.of(rows)), testsExistence);
+        }
+        Correlation correlation = isReader ? Correlation.of(input) : null;
         if (correlation != null) {
             return correlation.below(rel, testsExistence);
         }
@@ -125,18 +159,33 @@ public record GroupedQuery(
             }
             if (input instanceof Rel.Join join
                     && join.kind() == JoinKind.INNER
-                    && isCorrelated(join.condition())) {
+                    && needsArguments(join.condition())) {
                 conjuncts.addAll(0, Exprs.conjuncts(join.condition()));
                 input = new Rel.Join(JoinKind.INNER, join.left(), join.right(), Expr.Constant.TRUE);
             }
+            // A routine may guard the conjuncts that can fail, and any conjunct may guard a
+            // routine.
+            boolean hasGuard =
+                    conjuncts.stream()
+                            .anyMatch(each -> !isCorrelated(each) && callsRoutineByRow(each));
+            boolean isAlone = conjuncts.stream().filter(Correlation::needsArguments).count() == 1;
             for (Expr conjunct : conjuncts) {
                 if (!isCorrelated(conjunct)) {
-                    uncorrelated.add(conjunct);
-                } else if (!addKey(conjunct)) {
+                    ((hasGuard && GuardedConditions.mayFail(conjunct))
+                                            || callsRoutineByRow(conjunct)
+                                    ? others
+                                    : uncorrelated)
+                            .add(conjunct);
+                } else if ((!isAlone && Exprs.callsRoutine(conjunct)) || !addKey(conjunct)) {
                     others.add(conjunct);
                 }
             }
             rows = uncorrelated.isEmpty() ? input : new Rel.Filter(input, Exprs.and(uncorrelated));
+        }
+
+        /// Whether a condition cannot be tested before the arguments are known.
+        private static boolean needsArguments(Expr condition) {
+            return isCorrelated(condition) || callsRoutineByRow(condition);
         }
 
         static @Nullable Correlation of(Rel filtered) {
@@ -188,7 +237,9 @@ public record GroupedQuery(
             return aggregate.groups().isEmpty()
                     && aggregate.sets().isPlain()
                     && !aggregate.calls().isEmpty()
-                    && Rels.expressions(aggregate).stream().noneMatch(GroupedQuery::isCorrelated);
+                    && !hasUserAggregate(aggregate)
+                    && Rels.expressions(aggregate).stream()
+                            .noneMatch(each -> isCorrelated(each) || Exprs.callsRoutine(each));
         }
 
         /// Holds the columns that the reader and the other conditions need.

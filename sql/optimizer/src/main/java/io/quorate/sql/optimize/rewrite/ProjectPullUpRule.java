@@ -2,11 +2,14 @@ package io.quorate.sql.optimize.rewrite;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.GuardedConditions;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.optimize.rel.AlgebraRel;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.MultiJoin;
 import io.quorate.sql.optimize.rel.NodeRule;
 import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,8 +20,8 @@ import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.jspecify.annotations.Nullable;
 
-/// Moves a projection of a table or inner join above the join that reads it. The tables of a view or derived
-/// table can then be reordered with the others and looked up by index.
+/// Moves a projection of a table, inner join or lateral join above the join that reads it. The tables
+/// of a view or derived table can then be reordered with the others and looked up by index.
 final class ProjectPullUpRule extends NodeRule<RelNode> {
     ProjectPullUpRule() {
         super(RelNode.class);
@@ -26,6 +29,10 @@ final class ProjectPullUpRule extends NodeRule<RelNode> {
 
     @Override
     protected List<RelNode> apply(RelNode node) {
+        if (node instanceof AlgebraRel algebra
+                && algebra.operator() instanceof Rel.Lateral lateral) {
+            return aboveLateral(node, lateral);
+        }
         if (!(node instanceof MultiJoin || node instanceof LogicalJoin)) {
             return List.of();
         }
@@ -63,6 +70,37 @@ final class ProjectPullUpRule extends NodeRule<RelNode> {
                         joined(node, inputs, columns), columns.subList(0, Nodes.width(node))));
     }
 
+    /// Moves outputs that may fail above a lateral join which does not need them, since a CASE there
+    /// may guard them.
+    private static List<RelNode> aboveLateral(RelNode node, Rel.Lateral lateral) {
+        RelNode left = Nodes.logical(node.getInput(0));
+        List<Expr> outputs = movable(left, false);
+        if (outputs == null || outputs.stream().noneMatch(GuardedConditions::mayFail)) {
+            return List.of();
+        }
+        List<Expr> arguments =
+                lateral.arguments().stream()
+                        .map(each -> Exprs.replaceColumns(each, outputs))
+                        .toList();
+        if (!arguments.stream().allMatch(Expr.Leaf.class::isInstance)) {
+            return List.of();
+        }
+        RelNode input = left.getInput(0);
+        List<Expr> columns = new ArrayList<>(outputs);
+        for (SqlType type : lateral.right().types()) {
+            columns.add(
+                    new Expr.ColumnRef(Nodes.width(input) + columns.size() - outputs.size(), type));
+        }
+        Rel.Lateral below =
+                new Rel.Lateral(
+                        lateral.kind(),
+                        Nodes.placeholder(input),
+                        lateral.right(),
+                        arguments,
+                        Exprs.replaceColumns(lateral.condition(), columns));
+        return List.of(Nodes.project(Nodes.algebra(below, List.of(input)), columns));
+    }
+
     private static RelNode joined(RelNode node, List<RelNode> inputs, List<Expr> columns) {
         if (node instanceof MultiJoin join) {
             return MultiJoin.of(
@@ -88,7 +126,9 @@ final class ProjectPullUpRule extends NodeRule<RelNode> {
         while (below instanceof LogicalFilter filter) {
             below = Nodes.logical(filter.getInput());
         }
-        if (!(below instanceof LogicalScan || below instanceof MultiJoin)) {
+        if (!(below instanceof LogicalScan
+                || below instanceof MultiJoin
+                || Nodes.operator(below) instanceof Rel.Lateral)) {
             return null;
         }
         List<Expr> expressions = ((Rel.Project) Nodes.requireOperator(project)).expressions();

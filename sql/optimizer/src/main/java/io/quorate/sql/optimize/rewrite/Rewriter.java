@@ -58,6 +58,7 @@ public final class Rewriter {
                         when(
                                 PlannerRule.FILTER_BELOW_PROJECTION,
                                 core(CoreRules.FILTER_PROJECT_TRANSPOSE)),
+                        when(PlannerRule.FILTER_BELOW_PROJECTION, new VolatileGuardRule()),
                         when(PlannerRule.FILTER_INTO_JOIN, core(filterIntoJoin())),
                         when(PlannerRule.FILTER_INTO_JOIN, new FilterIntoMultiJoinRule()),
                         when(

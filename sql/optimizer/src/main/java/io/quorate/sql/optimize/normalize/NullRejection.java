@@ -1,4 +1,4 @@
-package io.quorate.sql.optimize.join;
+package io.quorate.sql.optimize.normalize;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -27,7 +27,7 @@ public final class NullRejection {
     }
 
     /// The slots of which any one, if NULL, makes the expression NULL.
-    static BitSet strictSlots(Expr expr) {
+    public static BitSet strictSlots(Expr expr) {
         return switch (expr) {
             case Expr.ColumnRef column -> Exprs.slots(column);
             case Expr.Call call when call.callee().strict() ->
