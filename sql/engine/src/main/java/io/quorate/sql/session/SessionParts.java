@@ -349,6 +349,7 @@ final class SessionParts implements AutoCloseable {
                                 services.env(), services.coordination().sessions(), locks::listAll);
         Function<List<SequenceDescriptor>, List<SequencePosition>> positions =
                 bound -> {
+                    session.noteSequenceRead();
                     List<SequenceDescriptor> newest =
                             bound.stream().map(session.transactions().guard()::newestOf).toList();
                     return session.settings().isOn(MigrationNames.LOGGED_SEQUENCES_SETTING)

@@ -61,6 +61,12 @@ public interface CallContext {
         return random().nextDouble();
     }
 
+    /// Identifies what stable functions can read beside the statement's snapshot: the settings, the
+    /// role and the catalog. Their results may be reused while this value stays equal.
+    default Object sessionState() {
+        return this;
+    }
+
     /// The value of a setting as SHOW prints it, or null where there is no such setting.
     @Nullable String setting(String name);
 

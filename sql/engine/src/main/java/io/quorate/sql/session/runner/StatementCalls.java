@@ -6,6 +6,7 @@ import io.quorate.common.env.RandomSource;
 import io.quorate.sql.access.CodeRole;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -81,7 +82,23 @@ record StatementCalls(
     @Override
     public @Nullable Object callRoutine(
             int oid, Signature signature, @Nullable Object[] arguments) {
-        return functions.routines().call(this, schema, oid, signature, arguments);
+        return functions.routines().call(this, schemaOfRoutine(oid), oid, signature, arguments);
+    }
+
+    /// Returns the session's schema if its transaction has replaced a PL/pgSQL routine since the
+    /// statement began. As in PostgreSQL, a cursor then calls the new body.
+    private Schema schemaOfRoutine(int oid) {
+        if (!transactions().active().changesSchema()) {
+            return schema;
+        }
+        Schema now = session().schema();
+        RoutineDescriptor routine =
+                now.databaseOid() == schema.databaseOid() ? now.routine(oid) : null;
+        return routine != null
+                        && routine.language().equals(RoutineDescriptor.PLPGSQL)
+                        && !routine.equals(schema.routine(oid))
+                ? now
+                : schema;
     }
 
     @Override
@@ -200,7 +217,7 @@ record StatementCalls(
 
     @Override
     public long statementMicros() {
-        return transactions().clock().statementMicros();
+        return session().readStatementMicros();
     }
 
     @Override
@@ -269,6 +286,11 @@ record StatementCalls(
         }
         requireGateway();
         return settings.random().next();
+    }
+
+    @Override
+    public Object sessionState() {
+        return session().state();
     }
 
     @Override

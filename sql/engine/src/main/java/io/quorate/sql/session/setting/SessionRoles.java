@@ -80,6 +80,11 @@ public final class SessionRoles {
         return known;
     }
 
+    /// The role that takes the place of the session's own for now; null if none does.
+    public @Nullable Long substitute() {
+        return substitute;
+    }
+
     public String currentUserName() {
         if (substitute != null && substitute == Principal.NOBODY) {
             // The code has only the privileges of PUBLIC, and no role can have this name.

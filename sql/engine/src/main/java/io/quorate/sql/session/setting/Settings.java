@@ -109,6 +109,10 @@ public final class Settings {
 
     private long version;
     private long derivedVersion;
+
+    /// See [#valuesId].
+    private long valuesId;
+
     private boolean hasSetTransactionTimeout;
     private BooleanSupplier isSuperuser = () -> false;
     private Consumer<String> roleResetGuard = _ -> {};
@@ -544,7 +548,9 @@ public final class Settings {
         boolean wasChanged = onRollback.containsKey(key);
         // The routine that runs meanwhile counts it as a value of its caller.
         StatementMemory.need(bytesOf(before));
+        long outerId = valuesId;
         put(key, value, true);
+        long innerId = valuesId;
         try {
             return work.get();
         } finally {
@@ -553,7 +559,9 @@ public final class Settings {
                     onCommit.remove(key);
                     undoBytes -= wasChanged ? bytesOf(before) : 0;
                 }
+                boolean isUntouched = valuesId == innerId;
                 change(key, before);
+                valuesId = isUntouched ? outerId : valuesId;
             }
         }
     }
@@ -761,6 +769,12 @@ public final class Settings {
         return version;
     }
 
+    /// Identifies the values of the settings. Unlike [#version], it is the same again after a
+    /// routine with a SET clause or another role has returned.
+    public long valuesId() {
+        return valuesId;
+    }
+
     /// Grows with every change of a setting that [DerivedSettings] reads.
     long derivedVersion() {
         return derivedVersion;
@@ -796,6 +810,7 @@ public final class Settings {
             memory.grow(ENTRY_BYTES + bytesOf(name));
             valueBytes += ENTRY_BYTES + bytesOf(name);
             values.put(key(name), "");
+            valuesId = ++version;
             forDelegate = null;
         }
         return new SettingDefinition(name, "", Effect.APPLIED, ValueRule.Input::value);
@@ -862,6 +877,7 @@ public final class Settings {
         recount();
         if (!value.equals(before)) {
             version++;
+            valuesId = key.equals("is_superuser") ? valuesId : version;
             derivedVersion += DerivedSettings.dependOn(key) ? 1 : 0;
             forStatements = null;
             forDelegate = null;

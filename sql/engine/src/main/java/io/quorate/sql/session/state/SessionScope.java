@@ -50,6 +50,8 @@ public final class SessionScope {
     private final NestedTableLog nestedTables = new NestedTableLog();
     private String currentQuery = "";
     private boolean isInReferentialAction;
+    private boolean readsStatementTime;
+    private long sequenceReads;
 
     /// @param names gives those behind the `reg…` types, for a schema and a search path
     public SessionScope(
@@ -132,6 +134,36 @@ public final class SessionScope {
     /// How values are read and shown.
     public SessionFormat format() {
         return derived.format(schema(), transactions.clock().transactionMicros());
+    }
+
+    /// See [CallContext#sessionState].
+    public Object state() {
+        return new State(
+                settings.valuesId(),
+                roles.substitute(),
+                schema(),
+                readsStatementTime ? transactions.clock().statementMicros() : 0,
+                sequenceReads);
+    }
+
+    private record State(
+            long settingsId,
+            @Nullable Long substitute,
+            Schema schema,
+            long statementMicros,
+            long sequenceReads) {}
+
+    /// Notes that a system view has shown the positions of sequences. They change at any time, so
+    /// no result that was computed from them is reused.
+    public void noteSequenceRead() {
+        sequenceReads++;
+    }
+
+    /// Returns the time of the client's statement, which from now on is part of the [#state]. Until
+    /// then the fetches of a cursor can share their results.
+    public long readStatementMicros() {
+        readsStatementTime = true;
+        return transactions.clock().statementMicros();
     }
 
     /// What expressions may read of the session before their statement begins.

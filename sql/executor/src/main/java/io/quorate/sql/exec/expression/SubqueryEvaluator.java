@@ -16,6 +16,7 @@ import io.quorate.sql.exec.runtime.GroupedRuns;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Subplan;
@@ -33,12 +34,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Without arguments it runs once, volatile or not, and again only if a common table that it reads is
 /// recomputed. A volatile one runs for each row if it refers to the row, and once per invocation of the
-/// enclosing query if it refers only to queries further out. Others go through a [SubqueryCache].
+/// enclosing query if it refers only to queries further out. Others go through a [SubqueryCache],
+/// which lasts until the session changes.
 final class SubqueryEvaluator implements Evaluator {
     /// The optimizer may change the kind of one copy, and with it the form of the result.
     private record InitPlanKey(int id, Expr.SubqueryKind kind) {}
 
-    /// The result that the copies of a volatile subquery share for one row.
+    /// A result, and the row for which it was computed.
     private static final class RowResult {
         private @Nullable Object @Nullable [] row;
         private @Nullable Object value;
@@ -96,15 +98,33 @@ final class SubqueryEvaluator implements Evaluator {
     public @Nullable Object evaluate(Frame frame, @Nullable Object[] row) {
         @Nullable Object[] values = Evaluator.all(arguments, frame, row);
         return switch (subquery.kind()) {
-            case SCALAR -> memo(frame, row, values, this::scalar);
-            case EXISTS -> memo(frame, row, values, this::exists);
-            case ARRAY -> memo(frame, row, values, this::array);
+            case SCALAR -> value(frame, row, values, this::scalar);
+            case EXISTS -> value(frame, row, values, this::exists);
+            case ARRAY -> value(frame, row, values, this::array);
             case ANY, ALL -> quantified(frame, row, values);
         };
     }
 
     private interface Computation {
         @Nullable Object compute(Frame frame);
+    }
+
+    /// Keeps a value that does not depend on the row for the whole invocation of the enclosing
+    /// query, as an InitPlan of PostgreSQL does, even if the session changes meanwhile.
+    private @Nullable Object value(
+            Frame frame,
+            @Nullable Object[] row,
+            @Nullable Object[] values,
+            Computation computation) {
+        if (readsRow || isVolatile || values.length == 0) {
+            return memo(frame, row, values, computation);
+        }
+        RowResult first = frame.kept(arguments, RowResult::new);
+        if (first.row == null) {
+            first.value = memo(frame, row, values, computation);
+            first.row = row;
+        }
+        return first.value;
     }
 
     private @Nullable Object memo(
@@ -124,12 +144,12 @@ final class SubqueryEvaluator implements Evaluator {
             return last.value;
         }
         Frame home = isVolatile && values.length > 0 ? frame : frame.innermostWith(outerTables);
+        Workspace workspace = home.run().workspace();
         SubqueryCache cache =
-                home.kept(
-                        cacheKey,
-                        () ->
-                                new SubqueryCache(
-                                        home.run().workspace(), !isVolatile && values.length > 0));
+                isVolatile || values.length == 0
+                        ? home.kept(cacheKey, () -> new SubqueryCache(workspace, false))
+                        : home.keptWhileValid(
+                                cacheKey, null, () -> new SubqueryCache(workspace, true));
         List<@Nullable Object> key = SubqueryCache.keyOf(isVolatile ? NO_ROW : values);
         if (key != null && cache.contains(key)) {
             return cache.get(key);

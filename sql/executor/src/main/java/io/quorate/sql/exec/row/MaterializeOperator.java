@@ -9,7 +9,8 @@ import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.plan.PlanNode;
 import org.jspecify.annotations.Nullable;
 
-/// Runs its input once for the statement, and replays the rows to each invocation of its subquery.
+/// Runs its input once, and replays the rows to each invocation of its subquery until the session
+/// changes.
 public final class MaterializeOperator implements Operator {
     /// Identifies the buffer in the statement's frame without hashing the plan.
     private record Key(PlanNode.Materialize node) {
@@ -39,7 +40,10 @@ public final class MaterializeOperator implements Operator {
             Frame statement = frame.statement();
             rows =
                     statement
-                            .kept(new Key(node), () -> new CommonTable(node.input(), statement))
+                            .keptWhileValid(
+                                    new Key(node),
+                                    frame,
+                                    () -> new CommonTable(node.input(), statement))
                             .read();
         }
     }

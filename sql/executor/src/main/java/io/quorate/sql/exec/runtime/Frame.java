@@ -255,7 +255,18 @@ public final class Frame {
         }
     }
 
-    /// What this frame keeps under the key, made when first asked for.
+    /// As [#kept], for a result that PostgreSQL would compute again. It is closed and made anew
+    /// when [the session's state][CallContext#sessionState] has changed.
+    ///
+    /// @param reader the invocation that reads the result until it ends; null if it is used at once
+    @SuppressWarnings("unchecked")
+    public <T extends Resource> T keptWhileValid(
+            Object key, @Nullable Frame reader, Supplier<T> maker) {
+        return (T) kept(key, SessionBound::new).get(call, reader, maker);
+    }
+
+    /// What this frame keeps under the key, made when first asked for. Whatever stable functions
+    /// may have computed belongs in [#keptWhileValid].
     @SuppressWarnings("unchecked")
     public <T> T kept(Object key, Supplier<T> maker) {
         Object found = own(key);

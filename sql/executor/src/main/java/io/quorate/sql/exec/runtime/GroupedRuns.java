@@ -77,7 +77,8 @@ public final class GroupedRuns implements Frame.Resource {
         Frame home =
                 invocation.innermostWith(
                         grouped.outerTables().stream().map(CommonTable.Key::new).toList());
-        return home.kept(new Key(grouped), () -> new GroupedRuns(single, grouped, home))
+        return home.keptWhileValid(
+                        new Key(grouped), invocation, () -> new GroupedRuns(single, grouped, home))
                 .next(invocation);
     }
 

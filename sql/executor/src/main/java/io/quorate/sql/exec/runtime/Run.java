@@ -96,6 +96,10 @@ public final class Run {
         return several != null;
     }
 
+    public boolean callsVolatileFunction() {
+        return evaluators.callsVolatileFunction();
+    }
+
     public boolean callsVolatileRoutine() {
         return evaluators.callsVolatileRoutine();
     }

@@ -3,6 +3,7 @@ package io.quorate.sql.exec.scan;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.coprocessor.FragmentResult;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
@@ -52,6 +53,15 @@ public final class GatherOperator implements Operator {
 
     /// Whether an ordinary scan does all the work, and counts itself.
     private boolean isAtGateway;
+
+    /// Whether the session can change the arguments of the regions' filter between two rows.
+    private boolean watchesSession;
+
+    /// Whether it has done so. The gateway then filters the remaining ranges.
+    private boolean isOutdated;
+
+    /// The keys that `rows` came from.
+    private @Nullable KeyRange answered;
 
     /// What neither the probe nor the regions were asked for yet.
     private @Nullable KeyRange rest;
@@ -116,6 +126,13 @@ public final class GatherOperator implements Operator {
     private void pushDown(List<KeyRange> ranges) {
         isPushedDown = true;
         gathering = Gathering.start(node, ranges, keyFilters, frame);
+        watchesSession =
+                (frame.run().mayStopEarly() || frame.run().callsVolatileFunction())
+                        && node.fragment().output() instanceof Fragment.Output.Rows given
+                        && given.order().isEmpty()
+                        && keyFilters.filters().isEmpty()
+                        && !node.arguments().stream()
+                                .allMatch(argument -> Exprs.isImmutable(argument.expr()));
         if (gathering == null && ranges.size() > 1) {
             scanAtGateway();
         } else if (gathering == null) {
@@ -170,6 +187,13 @@ public final class GatherOperator implements Operator {
         if (probed != null) {
             return probed;
         }
+        if (watchesSession && gathering != null && gathering.isOutdated()) {
+            watchesSession = false;
+            isOutdated = true;
+            if (rows != null && answered != null) {
+                scanRange(gathering.rangeAfter(answered, row));
+            }
+        }
         while (true) {
             if (rows != null && row < rows.count()) {
                 Cancellation.step();
@@ -188,12 +212,18 @@ public final class GatherOperator implements Operator {
                 return null;
             }
             rows = answer.result();
+            answered = answer.range();
             row = 0;
-            if (rows == null) {
-                scan = new TableScanOperator(localScan(), answer.range(), frame);
-                scan.open();
+            if (rows == null || isOutdated) {
+                scanRange(answer.range());
             }
         }
+    }
+
+    private void scanRange(KeyRange range) {
+        rows = null;
+        scan = new TableScanOperator(localScan(), range, frame);
+        scan.open();
     }
 
     private @Nullable Object[] row(Column[] columns, int number) {

@@ -1,14 +1,17 @@
 package io.quorate.sql.exec.scan;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.coprocessor.FragmentCodec;
 import io.quorate.sql.exec.coprocessor.FragmentPrograms;
 import io.quorate.sql.exec.coprocessor.FragmentResult;
+import io.quorate.sql.exec.expression.ExpressionCompiler;
 import io.quorate.sql.exec.row.RowOperators;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
@@ -16,13 +19,17 @@ import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.row.ColumnSource;
+import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.version.RequiredVersion;
 import io.quorate.txn.api.Transaction.Piece;
 import io.quorate.txn.api.Transaction.Program;
 import io.quorate.txn.api.Transaction.ProgramCursor;
+import io.quorate.txn.api.Transaction.RowCursor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a [PlanNode.Gather]: asks the regions and reads their answers.
@@ -30,7 +37,9 @@ public final class Gathering implements AutoCloseable {
     private final PlanNode.Gather node;
     private final RuntimeFilters keyFilters;
     private final Frame frame;
+    private final Fragment fragment;
     private final List<SqlType> types;
+    private Object sessionState;
     private final ProgramCursor pieces;
     private long keysRead;
     private long rowsRead;
@@ -46,6 +55,8 @@ public final class Gathering implements AutoCloseable {
         this.keyFilters = keyFilters;
         this.frame = frame;
         this.pieces = pieces;
+        this.fragment = fragment;
+        sessionState = frame.call().sessionState();
         types = fragment.givenTypes();
     }
 
@@ -120,6 +131,48 @@ public final class Gathering implements AutoCloseable {
                         each instanceof Expr.Correlated argument
                                 ? arguments.get(argument.index())
                                 : each);
+    }
+
+    /// Whether a change of the session has given the regions' filter other arguments.
+    boolean isOutdated() {
+        Object now = frame.call().sessionState();
+        if (now.equals(sessionState)) {
+            return false;
+        }
+        sessionState = now;
+        Fragment current = fragment(node, frame);
+        return current == null || !current.filter().equals(fragment.filter());
+    }
+
+    /// Returns the part of an answer's range that follows its first rows. An answer has no keys, so
+    /// this reads the rows again and counts those that pass the regions' filter.
+    KeyRange rangeAfter(KeyRange range, int givenRows) {
+        TableRows table = node.scan().table();
+        List<ColumnSource> sources =
+                IntStream.range(0, table.table().columns().size())
+                        .mapToObj(table::sourceOf)
+                        .toList();
+        Evaluator filter =
+                ExpressionCompiler.evaluatorOf(
+                        Exprs.mapSlots(
+                                Exprs.and(fragment.filter()),
+                                slot -> sources.indexOf(fragment.columns().get(slot))));
+        ByteSlice start = range.start();
+        try (RowCursor rows = frame.context().statement().scan(range, false, 0)) {
+            for (int passed = 0; passed < givenRows; ) {
+                Cancellation.step();
+                KeyValue found =
+                        Check.present(rows.next(), "the snapshot has the rows of an answer");
+                passed +=
+                        filter.holds(
+                                        frame,
+                                        TableScanOperator.decodeLazily(table, false, found, frame))
+                                ? 1
+                                : 0;
+                start = found.key().successor();
+            }
+        }
+        return new KeyRange(start, range.end());
     }
 
     /// What came of some rows.
