@@ -21,8 +21,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// [CorrelatedQueries] give PostgreSQL's answers, and reach the plans that they are made for. Every third
-/// seed has little memory, and odd ones tell the planner that tables are large.
+/// [CorrelatedQueries] and [TimingQueries] give PostgreSQL's answers, and reach the plans that they
+/// are made for. Every third seed has little memory, and odd ones tell the planner that tables are
+/// large.
 @Scaled
 @DefaultTier
 class CorrelatedQueriesTest {
@@ -66,10 +67,15 @@ class CorrelatedQueriesTest {
             Comparison comparison = new Comparison(postgres, quorate);
             comparison.prepare("DROP TABLE IF EXISTS heap, keyed, pairs, indexed, nothing");
             SampleTables.statements(seed).forEach(comparison::prepare);
+            TimingQueries.DEFINITIONS.forEach(comparison::prepare);
             comparison.prepare("ANALYZE");
             for (int number = 0; number < QUERIES && !comparison.isFull(); number++) {
                 Queries.Query query = CorrelatedQueries.query(seed, number);
                 comparison.compare(number, query.sql(), query.judge());
+                if (number % 3 == 0) {
+                    Queries.Query timed = TimingQueries.query(seed, number);
+                    comparison.compare(number, timed.sql(), timed.judge());
+                }
                 if (!reached.containsAll(STEPS)) {
                     String plan = quorate.ask("EXPLAIN " + query.sql()).toString();
                     STEPS.stream().filter(plan::contains).forEach(reached::add);

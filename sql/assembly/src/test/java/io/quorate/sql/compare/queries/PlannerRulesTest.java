@@ -58,6 +58,7 @@ class PlannerRulesTest {
             Comparison setup = new Comparison(postgres, quorate);
             setup.prepare("DROP TABLE IF EXISTS heap, keyed, pairs, indexed, nothing");
             SampleTables.statements(seed).forEach(setup::prepare);
+            TimingQueries.DEFINITIONS.forEach(setup::prepare);
             setup.prepare(seed % 2 == 0 ? "ANALYZE" : "SELECT");
         }
         Statistics invented = table -> new Chance(number, table.name().hashCode()).oneOf(SIZES);
@@ -83,6 +84,10 @@ class PlannerRulesTest {
                                 : Queries.mixed(seed, number);
                 rotation.switchOff(new Chance(-seed, number).below(PlannerRule.values().length));
                 comparison.compare(number, query.sql(), query.judge());
+                if (number % 2 == 0) {
+                    Queries.Query timed = TimingQueries.query(seed, number);
+                    comparison.compare(number, timed.sql(), timed.judge());
+                }
                 withOuterJoins += OUTER_JOIN.matcher(query.sql()).find() ? 1 : 0;
                 withPartitions += partitioned.stream().anyMatch(query.sql()::contains) ? 1 : 0;
             }

@@ -17,6 +17,7 @@ import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.testing.Tier;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -44,16 +45,22 @@ class QueryTest {
             }
             Comparison queries = new Comparison(postgres, quorate);
             SampleTables.statements(seed()).forEach(queries::prepare);
+            TimingQueries.DEFINITIONS.forEach(queries::prepare);
             if (seed() % 2 == 0) {
                 queries.prepare("ANALYZE");
             }
             RuleRotation rotation = new RuleRotation(node, Statistics.ANALYZED);
             Comparison withoutRule = new Comparison(postgres, rotation);
             for (int i = FIRST; i < QUERIES && !queries.isFull(); i++) {
-                Queries.Query query = Queries.mixed(seed(), i);
-                queries.compare(i, query.sql(), query.judge());
                 rotation.switchOff(i / 3);
-                withoutRule.compare(i, query.sql(), query.judge());
+                Queries.Query mixed = Queries.mixed(seed(), i);
+                for (Queries.Query query :
+                        i % 3 == 0
+                                ? List.of(mixed, TimingQueries.query(seed(), i))
+                                : List.of(mixed)) {
+                    queries.compare(i, query.sql(), query.judge());
+                    withoutRule.compare(i, query.sql(), query.judge());
+                }
             }
             rotation.close();
             assertThat(expressions.finish() + queries.finish() + withoutRule.finish()).isEmpty();

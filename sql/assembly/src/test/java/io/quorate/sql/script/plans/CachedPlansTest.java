@@ -116,6 +116,73 @@ final class CachedPlansTest {
     }
 
     @Test
+    void theyFollowTheSessionAndReplacedFunctions() {
+        List<String> texts =
+                List.of(
+                        "select count(*) from t where a > folded(I)",
+                        "select inlined(a) from t where a = I",
+                        "select (select max(inlined(x.b)) from t x where x.p = t.p + I) from t where a = 1",
+                        "select a from t where a < current_setting('app.level')::int + I order by a",
+                        "select extract(epoch from timestamptz '2024-02-29 12:00') + I",
+                        "select date '01/02/2024' + I, interval '1 day' * I",
+                        "select 't'::regclass, current_user, sum(b) + I from t");
+        List<String> changes =
+                List.of(
+                        "set app.level = I",
+                        "set timezone = I",
+                        "set datestyle = 'iso, dmy'",
+                        "set datestyle = 'sql, mdy'",
+                        "set search_path = other, public",
+                        "set search_path = public",
+                        "set role reader",
+                        "reset role");
+        List<String> definitions =
+                List.of(
+                        "create or replace function public.folded(int) returns int immutable return $1 + I",
+                        "create or replace function public.inlined(bigint) returns bigint stable return $1 * I",
+                        "create or replace function other.inlined(bigint) returns bigint return $1 - I",
+                        "drop function if exists other.inlined",
+                        "alter policy few on public.t using (a > I)");
+        SplittableRandom random = new SplittableRandom(12);
+        try (Session owner = open();
+                Session known = open();
+                Session anew = open()) {
+            Statements.run(
+                    owner,
+                    """
+                    create schema other; create table other.t as select * from t where a > 10;
+                    create role reader; grant pg_read_all_data to reader;
+                    alter table t enable row level security; create policy few on t using (a > 5)\
+                    """);
+            definitions.forEach(each -> Statements.run(owner, each.replace("I", "1")));
+            Statements.run(known, "set app.level = 0");
+            Statements.run(anew, "set app.level = 0; set distributed_queries = off");
+            for (int round = 0; round < 60; round++) {
+                String number = Integer.toString(random.nextInt(9));
+                if (random.nextInt(3) == 0) {
+                    Statements.run(
+                            owner,
+                            definitions
+                                    .get(random.nextInt(definitions.size()))
+                                    .replace("I", number));
+                } else {
+                    String change =
+                            changes.get(random.nextInt(changes.size())).replace("I", number);
+                    Statements.run(known, change);
+                    Statements.run(anew, change);
+                }
+                for (String text : texts) {
+                    String sql = text.replace("I", Integer.toString(random.nextInt(3)));
+                    assertThat(answer(known, sql))
+                            .as(sql)
+                            .noneMatch(line -> line.startsWith("ERROR"))
+                            .isEqualTo(answer(anew, sql));
+                }
+            }
+        }
+    }
+
+    @Test
     void explainTellsWhereAPlanCameFrom() {
         try (Session session = open()) {
             assertThat(source(session, "select * from t where a = 1")).isEqualTo("made anew");
