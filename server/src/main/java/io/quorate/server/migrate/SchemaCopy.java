@@ -90,6 +90,13 @@ final class SchemaCopy {
             older = OlderLocales.of(from);
             values = PresentedVersion.valuesOf(from);
         }
+        schema.statements().stream()
+                .filter(older::replacesProvider)
+                .forEach(each ->
+                        findings.add(
+                                Kind.NOTE,
+                                "ICU's order replaces that of Windows, so punctuation may sort differently",
+                                Dump.summary(each)));
         database(
                 older.keptIn(schema),
                 name,

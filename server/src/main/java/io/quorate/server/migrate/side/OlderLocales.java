@@ -29,6 +29,12 @@ public record OlderLocales(Rules database, Map<String, Rules> collations) {
     private static final Pattern COLLATION =
             Pattern.compile("CREATE COLLATION (%1$s\\.%1$s) \\(".formatted(Dump.NAME));
 
+    /// The provider of a database or collation whose locale has a name of Windows.
+    private static final Pattern OF_WINDOWS =
+            Pattern.compile(
+                    "^(CREATE (?:DATABASE|COLLATION) .*(?:LOCALE_PROVIDER|provider) = )libc"
+                            + "(?=,? (?:LOCALE|locale) = '(?:\\p{Lu}\\p{Ll}[^']*_|[a-z]{2,3}-[A-Z]))");
+
     private static final String RULES_OF_DATABASE =
             """
             SELECT CASE
@@ -65,13 +71,24 @@ public record OlderLocales(Rules database, Map<String, Rules> collations) {
         return new OlderLocales(Rules.valueOf(side.value(RULES_OF_DATABASE)), collations);
     }
 
-    /// Returns the dump with statements that create these with their rules.
+    /// Returns the dump with statements that create these with their rules. A locale of Windows
+    /// gets the provider ICU.
     public Dump keptIn(Dump schema) {
         return new Dump(
                 schema.statements().stream().map(this::keptIn).toList(), schema.volatilities());
     }
 
-    private String keptIn(String statement) {
+    /// Whether [#keptIn] gives a statement the provider ICU, in place of a locale of Windows.
+    public boolean replacesProvider(String statement) {
+        Matcher collation = COLLATION.matcher(statement);
+        Rules rules = collation.lookingAt() ? rulesOf(collation.group(1)) : database;
+        return rules == Rules.CURRENT && OF_WINDOWS.matcher(statement).find();
+    }
+
+    String keptIn(String statement) {
+        if (replacesProvider(statement)) {
+            return OF_WINDOWS.matcher(statement).replaceFirst("$1icu");
+        }
         Matcher collation = COLLATION.matcher(statement);
         if (collation.lookingAt()) {
             String options = statement.substring(collation.end());

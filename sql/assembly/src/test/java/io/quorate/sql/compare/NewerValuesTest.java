@@ -99,12 +99,9 @@ final class NewerValuesTest {
         connect(18);
         for (Map.Entry<Language, String> entry : PIECES.entrySet()) {
             List<String> pieces = List.of(entry.getValue().split(" ", -1));
-            // The stop words of Turkish differ, as the manual says.
-            String prefix = entry.getKey() == Language.TURKISH ? "zz" : "";
-            List<String> words = new ArrayList<>();
-            vocabularyOf(entry.getKey()).forEach(word -> words.add(prefix + word));
+            List<String> words = new ArrayList<>(vocabularyOf(entry.getKey()));
             for (int i = 0; i < 10 * BATCH; i++) {
-                StringBuilder word = new StringBuilder(prefix);
+                StringBuilder word = new StringBuilder();
                 for (int count = 1 + chance.below(6); count > 0; count--) {
                     word.append(chance.oneOf(pieces));
                 }

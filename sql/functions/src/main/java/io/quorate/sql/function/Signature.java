@@ -1,5 +1,6 @@
 package io.quorate.sql.function;
 
+import io.quorate.sql.function.Revisions.Revision;
 import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
@@ -11,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 /// @param collation that the arguments of a user's routine derive; null for the default
 /// @param domains for each argument of a user's routine, the oid of its domain or 0; empty if none is known
 /// @param classes those of the call's regular expressions or case mapping
-/// @param isRevised whether the call is of the function's [variant][Revisions]
+/// @param revision which of the function's [variants][Revisions] is called
 public record Signature(
         List<SqlType> argumentTypes,
         SqlType resultType,
         @Nullable Collation collation,
         List<Long> domains,
         CharClasses classes,
-        boolean isRevised) {
+        Revision revision) {
     public Signature(
             List<SqlType> argumentTypes,
             SqlType resultType,
             @Nullable Collation collation,
             List<Long> domains) {
-        this(argumentTypes, resultType, collation, domains, CharClasses.DEFAULT, false);
+        this(argumentTypes, resultType, collation, domains, CharClasses.DEFAULT, Revision.ORIGINAL);
     }
 
     public Signature(
@@ -37,10 +38,10 @@ public record Signature(
     }
 
     public Signature with(CharClasses newClasses) {
-        return new Signature(argumentTypes, resultType, collation, domains, newClasses, isRevised);
+        return new Signature(argumentTypes, resultType, collation, domains, newClasses, revision);
     }
 
-    Signature revised() {
-        return new Signature(argumentTypes, resultType, collation, domains, classes, true);
+    Signature with(Revision newRevision) {
+        return new Signature(argumentTypes, resultType, collation, domains, classes, newRevision);
     }
 }

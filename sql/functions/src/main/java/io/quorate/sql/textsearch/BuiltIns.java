@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +27,15 @@ public final class BuiltIns {
             CONFIGURATIONS.stream()
                     .collect(Collectors.toUnmodifiableMap(Configuration::oid, each -> each));
 
-    private static final Map<Long, Configuration> WITH_NEWER_STEMS =
-            CONFIGURATIONS.stream()
+    private static final Map<Stemming, Map<Long, Configuration>> EDITIONS =
+            Stream.of(
+                            Stemming.FIRST,
+                            new Stemming(false, true),
+                            new Stemming(true, false),
+                            new Stemming(true, true))
                     .collect(
                             Collectors.toUnmodifiableMap(
-                                    Configuration::oid, Configuration::withNewerStems));
+                                    each -> each, BuiltIns::configurationsWith));
 
     private static final Map<String, Configuration> BY_NAME =
             CONFIGURATIONS.stream()
@@ -52,10 +58,20 @@ public final class BuiltIns {
         return BY_NAME.get(name);
     }
 
-    /// Returns any configuration with the stemmers of PostgreSQL 18. The built-in ones are ready-made.
-    public static Configuration withNewerStems(Configuration configuration) {
-        Configuration builtIn = WITH_NEWER_STEMS.get(configuration.oid());
-        return builtIn != null ? builtIn : configuration.withNewerStems();
+    /// Returns what gives any configuration an edition of the stemmers. The built-in ones are ready-made.
+    public static UnaryOperator<Configuration> edition(Stemming stemming) {
+        Map<Long, Configuration> builtIn = Objects.requireNonNull(EDITIONS.get(stemming));
+        return configuration -> {
+            Configuration found = builtIn.get(configuration.oid());
+            return found != null ? found : configuration.with(stemming);
+        };
+    }
+
+    private static Map<Long, Configuration> configurationsWith(Stemming stemming) {
+        return CONFIGURATIONS.stream()
+                .collect(
+                        Collectors.toUnmodifiableMap(
+                                Configuration::oid, each -> each.with(stemming)));
     }
 
     /// That of the extension `unaccent` too.

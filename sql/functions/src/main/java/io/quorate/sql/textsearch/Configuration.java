@@ -25,11 +25,11 @@ public record Configuration(long oid, String name, Map<TokenType, List<Dictionar
         return mapped == null ? List.of() : mapped;
     }
 
-    Configuration withNewerStems() {
-        Map<TokenType, List<Dictionary>> newer = new EnumMap<>(TokenType.class);
+    Configuration with(Stemming stemming) {
+        Map<TokenType, List<Dictionary>> changed = new EnumMap<>(TokenType.class);
         mappings.forEach((type, mapped) ->
-                newer.put(type, mapped.stream().map(Dictionary::withNewerStems).toList()));
-        return new Configuration(oid, name, newer);
+                changed.put(type, mapped.stream().map(each -> each.with(stemming)).toList()));
+        return new Configuration(oid, name, changed);
     }
 
     /// The lexeme of a token. It is empty for a stop word, which takes a position, and null for a token that takes none.

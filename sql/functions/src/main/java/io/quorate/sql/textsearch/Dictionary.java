@@ -1,7 +1,10 @@
 package io.quorate.sql.textsearch;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.textsearch.token.Characters;
 import io.quorate.sql.unaccent.Unaccent;
+import java.util.regex.Pattern;
 
 /// Normalizes a token to a lexeme.
 public sealed interface Dictionary {
@@ -17,8 +20,8 @@ public sealed interface Dictionary {
         return false;
     }
 
-    /// Returns the dictionary with the stemmer of PostgreSQL 18, if it has a stemmer.
-    default Dictionary withNewerStems() {
+    /// Returns the dictionary in another edition, if it has a stemmer.
+    default Dictionary with(Stemming stemming) {
         return this;
     }
 
@@ -66,19 +69,21 @@ public sealed interface Dictionary {
     }
 
     /// Folds the case, drops stop words and stems the rest.
-    record Snowball(Language language, boolean hasNewerStems) implements Dictionary {
+    record Snowball(Language language, Stemming stemming) implements Dictionary {
         private static final long FIRST_OID = 13_151;
 
         /// Longer tokens are no words, and some stemmers would take quadratic time.
         private static final int STEMMED_BYTES_MAX = 1000;
 
+        private static final Pattern HEBREW = Pattern.compile("\\p{InHebrew}");
+
         public Snowball(Language language) {
-            this(language, false);
+            this(language, Stemming.FIRST);
         }
 
         @Override
-        public Dictionary withNewerStems() {
-            return new Snowball(language, true);
+        public Dictionary with(Stemming edition) {
+            return new Snowball(language, edition);
         }
 
         /// The language's configuration has the next oid.
@@ -99,11 +104,22 @@ public sealed interface Dictionary {
             if (!Characters.fitsInBytes(token, STEMMED_BYTES_MAX)) {
                 return word;
             }
-            return StopWords.of(language).contains(word) ? "" : language.stem(word, hasNewerStems);
+            if (language == Language.YIDDISH && stemming.isExact() && HEBREW.matcher(word).find()) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "text search dictionary \"yiddish_stem\" is not supported for \"%s\""
+                                        .formatted(token))
+                        .withDetail(
+                                "Its stems of words in Hebrew letters would differ from PostgreSQL's.")
+                        .withHint("Use the configuration \"simple\".");
+            }
+            return StopWords.of(language, stemming).contains(word)
+                    ? ""
+                    : language.stem(word, stemming.hasNewerStems());
         }
 
         public boolean hasStopWords() {
-            return !StopWords.of(language).isEmpty();
+            return !StopWords.of(language, stemming).isEmpty();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.sql.textsearch;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.type.ResourceLines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -14,16 +15,27 @@ import java.util.stream.Collectors;
 import org.tartarus.snowball.SnowballStemmer;
 
 /// The stop words of each language: Lucene's lists, adjusted where PostgreSQL has an earlier edition of the same list. Its
-/// lists for Nepali and Turkish have another origin, and these two differ.
+/// lists for Nepali and Turkish have another origin, and lie beside this class.
 final class StopWords {
     private static final Map<Language, Set<String>> BY_LANGUAGE =
             Arrays.stream(Language.values())
                     .collect(Collectors.toUnmodifiableMap(each -> each, StopWords::load));
 
+    private static final Map<Language, Set<String>> OF_POSTGRES =
+            Map.of(
+                    Language.NEPALI,
+                            Set.copyOf(ResourceLines.of(StopWords.class, "nepali-stop-words.txt")),
+                    Language.TURKISH,
+                            Set.copyOf(
+                                    ResourceLines.of(StopWords.class, "turkish-stop-words.txt")));
+
     private StopWords() {}
 
-    static Set<String> of(Language language) {
-        return Check.present(BY_LANGUAGE.get(language), "each language has a list");
+    static Set<String> of(Language language, Stemming stemming) {
+        Set<String> exact = stemming.isExact() ? OF_POSTGRES.get(language) : null;
+        return exact != null
+                ? exact
+                : Check.present(BY_LANGUAGE.get(language), "each language has a list");
     }
 
     private static Set<String> load(Language language) {

@@ -21,7 +21,7 @@ import org.tartarus.snowball.Among;
 class StoredLexemesTest {
     @Test
     void stemsAndStopWordsStayTheSame() throws ReflectiveOperationException {
-        assertThat(checksums(List.of(Language.values()), false))
+        assertThat(checksums(List.of(Language.values()), Stemming.FIRST))
                 .isEqualTo(
 """
 arabic=720f3a33 armenian=5094367a basque=8740b4fc catalan=a5e8f203 danish=f0bc17b1 dutch=267235f8 english=955030fd \
@@ -35,7 +35,7 @@ yiddish=799854ce\
     @Test
     void newerStemsStayTheSame() throws ReflectiveOperationException {
         List<Language> changed = List.of(Language.GERMAN, Language.ROMANIAN, Language.SWEDISH);
-        assertThat(checksums(changed, true))
+        assertThat(checksums(changed, new Stemming(true, false)))
                 .isEqualTo("german=dece0515 romanian=691f3280 swedish=1fbceeb2");
     }
 
@@ -44,20 +44,19 @@ yiddish=799854ce\
         assertThat(new Dictionary.Snowball(Language.GREEK).lexize("ισαίσα")).isEqualTo("ισα");
     }
 
-    private static String checksums(List<Language> languages, boolean hasNewerStems)
+    private static String checksums(List<Language> languages, Stemming stemming)
             throws ReflectiveOperationException {
         StringJoiner checksums = new StringJoiner(" ");
         for (Language language : languages) {
             List<String> affixes = affixes(language);
             Random random = new Random(1);
-            List<String> output = new ArrayList<>(new TreeSet<>(StopWords.of(language)));
+            List<String> output = new ArrayList<>(new TreeSet<>(StopWords.of(language, stemming)));
             for (int i = 0; i < 3_000; i++) {
                 StringBuilder word = new StringBuilder();
                 for (int parts = 1 + i % 4; parts > 0; parts--) {
                     word.append(affixes.get(random.nextInt(affixes.size())));
                 }
-                output.add(
-                        new Dictionary.Snowball(language, hasNewerStems).lexize(word.toString()));
+                output.add(new Dictionary.Snowball(language, stemming).lexize(word.toString()));
             }
             checksums.add(language.sqlName() + "=" + checksum(String.join(" ", output)));
         }

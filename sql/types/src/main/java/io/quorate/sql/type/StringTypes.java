@@ -76,16 +76,21 @@ public final class StringTypes {
         return new String(utf8, 0, end, StandardCharsets.UTF_8);
     }
 
-    /// `"char"` keeps the first character, or the byte that three octal digits name.
+    /// `"char"` keeps the first byte in UTF-8, or the byte that three octal digits name.
     public static String fitChar(String value) {
         if (value.matches("\\\\[0-3][0-7][0-7]")) {
             char named = (char) Integer.parseInt(value.substring(1), 8);
             return named == 0 ? "" : String.valueOf(named);
         }
-        return value.isEmpty() ? value : value.substring(0, value.offsetByCodePoints(0, 1));
+        if (value.isEmpty()) {
+            return value;
+        }
+        byte[] first = Character.toString(value.codePointAt(0)).getBytes(StandardCharsets.UTF_8);
+        return Character.toString(first[0] & 0xff);
     }
 
-    /// A `"char"` above 127 prints as three octal digits.
+    /// A `"char"` above 127 prints as three octal digits. Earlier releases stored whole characters
+    /// above U+00FF, which print as they are.
     public static String formatChar(String value) {
         return !value.isEmpty() && value.charAt(0) >= 0x80 && value.charAt(0) <= 0xff
                 ? "\\" + Integer.toOctalString(value.charAt(0))

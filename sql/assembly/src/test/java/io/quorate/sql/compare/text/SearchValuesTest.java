@@ -60,12 +60,15 @@ class SearchValuesTest {
     private static List<String> statements(SearchValues values) {
         Chance chance = values.chance();
         String vectors = rows(8, values::vector);
-        // Of more than six terms, PostgreSQL's sort leaves open which of `a` and `a:*` is ranked.
         String queries = rows(6, () -> values.query(1 + chance.below(6)));
+        // Of more than six terms, PostgreSQL's sort decides which of `a` and `a:*` is ranked.
+        String longQueries = rows(6, () -> values.query(7 + chance.below(60)));
         String flags = Integer.toString(chance.below(64));
         String weights =
                 chance.oneOf("", "'{0.3,0,-1,0.77}'::real[], ", "'{1,.5,.5,.01}'::real[], ");
         return List.of(
+                "SELECT v, q, ts_rank(v, q) FROM %s a (v), %s b (q) ORDER BY v, q, q::text COLLATE \"C\""
+                        .formatted(vectors, longQueries),
                 """
                 SELECT v, q, v @@ q, ts_rank(v, q), ts_rank_cd(v, q), ts_rank(%1$s v, q, %2$s), ts_rank_cd(%1$s v, q, %2$s)
                 FROM %3$s a (v), %4$s b (q) ORDER BY v, q, q::text COLLATE "C"

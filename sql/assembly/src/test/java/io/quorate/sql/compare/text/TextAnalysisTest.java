@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -95,7 +94,7 @@ class TextAnalysisTest {
         assertThat(String.join("\n", differences)).isEmpty();
     }
 
-    /// Snowball's own vocabularies, and PostgreSQL's stop words. The manual names the languages that differ.
+    /// Snowball's own vocabularies, and PostgreSQL's stop words. Yiddish is refused.
     @Test
     @LongTier
     void vocabulariesHaveTheSameStems() throws IOException {
@@ -103,7 +102,7 @@ class TextAnalysisTest {
                 (Answer.Rows) postgres.ask("SELECT setting FROM pg_config WHERE name = 'SHAREDIR'");
         Path vocabularies = Prerequisite.TEXTS.require().resolve("snowball/data");
         for (Language language : Language.values()) {
-            if (Set.of(Language.NEPALI, Language.TURKISH, Language.YIDDISH).contains(language)) {
+            if (language == Language.YIDDISH) {
                 continue;
             }
             String name = language.sqlName();

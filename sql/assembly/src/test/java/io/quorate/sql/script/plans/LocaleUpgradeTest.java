@@ -92,6 +92,10 @@ final class LocaleUpgradeTest {
         for (String each : List.of("quorate", "plain", "asked", "filled")) {
             assertThat(run(each, rules)).as(each).endsWith("\nÉSS|É|f");
         }
+        String stems = "SELECT length(to_tsvector('turkish', 'ben bir onlar'))";
+        assertThat(run("quorate", stems + ", length(to_tsvector('yiddish', 'געלט'))"))
+                .endsWith("\n0|1");
+        assertThat(run("wide", stems)).endsWith("\n3");
         assertThat(run("narrow", rules)).endsWith("\néß|é|t");
         assertThat(run("wide", rules)).endsWith("\nÉß|é|t");
         node.follower().expectAllOfIt();

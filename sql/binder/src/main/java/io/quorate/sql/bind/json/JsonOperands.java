@@ -12,6 +12,7 @@ import io.quorate.sql.bind.scope.RevisedCalls;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedRoutine;
+import io.quorate.sql.function.Revisions.Revision;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.function.json.SqlJsonFunction;
 import io.quorate.sql.parse.Parser;
@@ -193,7 +194,8 @@ public record JsonOperands(Binding binding, Coercer coercer, Host host) {
             return call(function, arguments, result, usesTimeZone);
         }
         ResolvedFunction original = function.resolved(types, result, Volatility.IMMUTABLE);
-        return new Expr.Call(Callee.of(RevisedCalls.variantOf(original)), arguments);
+        return new Expr.Call(
+                Callee.of(RevisedCalls.variantOf(original, Revision.NEWER)), arguments);
     }
 
     static List<SqlType> typesOf(List<Expr> values) {

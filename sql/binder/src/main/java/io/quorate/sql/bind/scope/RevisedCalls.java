@@ -5,6 +5,7 @@ import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.Revisions;
+import io.quorate.sql.function.Revisions.Revision;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.resolve.Calls;
@@ -12,25 +13,28 @@ import io.quorate.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces a built-in function or operator by its [variant][Revisions] if the database has the
-/// [Difference] that changed it.
+/// [Difference] that changed it, or has exact locales and the function analyzes text.
 ///
 /// Only the binder reads the database's version of values. Cached plans, fragments on other nodes
 /// and index builds evaluate what it has bound, so they cannot disagree.
 public record RevisedCalls(Schema schema) {
     /// Any function that stays the same is returned unchanged.
     public ResolvedFunction of(ResolvedFunction resolved) {
-        return isRevised(resolved.function()) ? variantOf(resolved) : resolved;
+        Revision revision = revisionOf(resolved.function());
+        return revision == Revision.ORIGINAL ? resolved : variantOf(resolved, revision);
     }
 
     public SqlFunction of(SqlFunction function) {
-        return isRevised(function) ? Revisions.variant(function) : function;
+        Revision revision = revisionOf(function);
+        return revision == Revision.ORIGINAL ? function : Revisions.variant(function, revision);
     }
 
     public ResolvedOperator of(ResolvedOperator resolved) {
-        if (!isRevised(resolved.operator().function())) {
+        Revision revision = revisionOf(resolved.operator().function());
+        if (revision == Revision.ORIGINAL) {
             return resolved;
         }
-        SqlOperator variant = Revisions.variant(resolved.operator());
+        SqlOperator variant = Revisions.variant(resolved.operator(), revision);
         return new ResolvedOperator(
                 variant,
                 resolved.argumentTypes(),
@@ -43,8 +47,8 @@ public record RevisedCalls(Schema schema) {
     }
 
     /// Returns the variant of a built-in function that is not variadic.
-    public static ResolvedFunction variantOf(ResolvedFunction resolved) {
-        SqlFunction variant = Revisions.variant(resolved.function());
+    public static ResolvedFunction variantOf(ResolvedFunction resolved, Revision revision) {
+        SqlFunction variant = Revisions.variant(resolved.function(), revision);
         return new ResolvedFunction(
                 variant,
                 resolved.argumentTypes(),
@@ -53,9 +57,11 @@ public record RevisedCalls(Schema schema) {
                         variant, resolved.argumentTypes(), resolved.resultType(), false));
     }
 
-    private boolean isRevised(SqlFunction function) {
+    private Revision revisionOf(SqlFunction function) {
         Difference difference = differenceOf(function);
-        return difference != null && schema.has(difference);
+        return Revision.of(
+                difference != null && schema.has(difference),
+                difference == Difference.NEWER_STEMS && schema.hasExactLocales());
     }
 
     /// The name of a user's routine is qualified, so it matches none of these.

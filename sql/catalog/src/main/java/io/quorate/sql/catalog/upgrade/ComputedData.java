@@ -16,7 +16,7 @@ public record ComputedData(
         int indexesVersion, int rowsVersion, List<Entries> outdated, List<String> problems) {
     /// The last cluster version that came with a corrected result of an immutable built-in. The
     /// upgrade checks all tables that were last checked at an earlier version.
-    public static final int LAST_CORRECTION = 6;
+    public static final int LAST_CORRECTION = 8;
 
     public static final ComputedData UNKNOWN = at(0);
 

@@ -3,11 +3,9 @@ package io.quorate.sql.ddl.recompute;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TextSearchTypes;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,17 +18,17 @@ public final class StoredStems {
     /// Names the columns with such lexemes, if the stems differ between the two versions.
     public static List<String> columnsIn(
             Collection<TableDescriptor> tables, ValuesVersion from, ValuesVersion to) {
-        List<String> names = new ArrayList<>();
-        if (from.has(Difference.NEWER_STEMS) != to.has(Difference.NEWER_STEMS)) {
-            for (TableDescriptor table : tables) {
-                for (ColumnDescriptor column : table.visibleColumns()) {
-                    if (!column.isGenerated() && holdsLexemes(column.type())) {
-                        names.add(table.schema() + "." + table.name() + "." + column.name());
-                    }
-                }
-            }
-        }
-        return names;
+        return from.has(Difference.NEWER_STEMS) == to.has(Difference.NEWER_STEMS)
+                ? List.of()
+                : tables.stream().flatMap(table -> columnsOf(table).stream()).toList();
+    }
+
+    /// Names a table's columns with such lexemes.
+    public static List<String> columnsOf(TableDescriptor table) {
+        return table.visibleColumns().stream()
+                .filter(column -> !column.isGenerated() && holdsLexemes(column.type()))
+                .map(column -> table.schema() + "." + table.name() + "." + column.name())
+                .toList();
     }
 
     /// Warns of each such column in tables that were filled under another version than the session's.

@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.recompute.StoredStems;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.parse.ast.Expression;
@@ -71,6 +72,14 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
     /// Rewrites a restored table that depends on the locale, and so computes its keys and stored columns again and checks its
     /// constraints. Its expressions can be bound only once all objects are in the catalog.
     void adapt(TableDescriptor table, DdlSession session) {
+        if (past.isExact() != live.isExact() && !table.isPartitioned()) {
+            for (String column : StoredStems.columnsOf(table)) {
+                session.warn(
+                        "01000",
+                        "column %s comes from a database with other Nepali and Turkish stop words; compute its vectors of these languages again"
+                                .formatted(column));
+            }
+        }
         if ((!differsInText() && !differsInPaths() && !differsInPredefined())
                 || table.isPartitioned()
                 || !dependsOnLocale(table, session)) {

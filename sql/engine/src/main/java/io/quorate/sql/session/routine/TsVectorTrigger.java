@@ -13,6 +13,7 @@ import io.quorate.sql.function.textanalysis.Configurations;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.textsearch.BuiltIns;
 import io.quorate.sql.textsearch.Configuration;
+import io.quorate.sql.textsearch.Stemming;
 import io.quorate.sql.textsearch.Vectorizer;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TextSearchTypes;
@@ -30,12 +31,12 @@ public final class TsVectorTrigger {
 
     private final TriggerCall call;
     private final CallContext context;
-    private final boolean hasNewerStems;
+    private final Stemming stemming;
     private final List<ColumnDescriptor> columns;
     private final List<TypedDatum> row = new ArrayList<>();
 
     public TsVectorTrigger(TriggerCall call, CallContext context, Schema schema) {
-        hasNewerStems = schema.has(Difference.NEWER_STEMS);
+        stemming = new Stemming(schema.has(Difference.NEWER_STEMS), schema.hasExactLocales());
         this.call = call;
         this.context = context;
         columns = call.table().visibleColumns();
@@ -73,8 +74,7 @@ public final class TsVectorTrigger {
         if (isStale) {
             Vectorizer vectorizer =
                     new Vectorizer(
-                            hasNewerStems ? BuiltIns.withNewerStems(configuration) : configuration,
-                            context::notice);
+                            BuiltIns.edition(stemming).apply(configuration), context::notice);
             texts.forEach(vectorizer::add);
             row.set(
                     target,

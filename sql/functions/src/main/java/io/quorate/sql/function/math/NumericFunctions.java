@@ -36,7 +36,7 @@ public final class NumericFunctions {
         registry.binding(
                 "numeric_power",
                 call ->
-                        call.isRevised()
+                        call.revision().isNewer()
                                 ? (_, a) ->
                                         NumericMath.significantPower(
                                                 numericAt(a, 0), numericAt(a, 1))

@@ -179,7 +179,7 @@ public final class Functions {
         if (UnicodePatterns.isVariant(oid) && found instanceof SqlFunction original) {
             found = UnicodePatterns.variant(original, UnicodePatterns.classesOf(oid));
         } else if (Revisions.isVariant(oid) && found instanceof SqlFunction original) {
-            found = Revisions.variant(original);
+            found = Revisions.variant(original, Revisions.revisionOf(oid));
         }
         return found instanceof SqlFunction function && !function.variadic()
                 ? new ResolvedFunction(

@@ -136,7 +136,7 @@ public final class Operators {
         if (operator != null && UnicodePatterns.isVariant(oid)) {
             operator = UnicodePatterns.variant(operator, UnicodePatterns.classesOf(oid));
         } else if (operator != null && Revisions.isVariant(oid)) {
-            operator = Revisions.variant(operator);
+            operator = Revisions.variant(operator, Revisions.revisionOf(oid));
         }
         return operator == null
                 ? null

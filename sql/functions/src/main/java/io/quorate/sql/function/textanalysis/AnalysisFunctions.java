@@ -5,6 +5,7 @@ import static io.quorate.sql.function.registry.Args.present;
 import static io.quorate.sql.function.registry.Args.textAt;
 
 import io.quorate.sql.function.CallContext;
+import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonPiece;
@@ -12,6 +13,7 @@ import io.quorate.sql.textsearch.Analyzer;
 import io.quorate.sql.textsearch.BuiltIns;
 import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.textsearch.QuerySyntax;
+import io.quorate.sql.textsearch.Stemming;
 import io.quorate.sql.textsearch.Vectorizer;
 import io.quorate.sql.textsearch.headline.Headline;
 import io.quorate.sql.textsearch.headline.HeadlineOptions;
@@ -77,8 +79,7 @@ public final class AnalysisFunctions {
         registry.binding(
                 name,
                 signature -> {
-                    UnaryOperator<Configuration> stems =
-                            signature.isRevised() ? BuiltIns::withNewerStems : same -> same;
+                    UnaryOperator<Configuration> stems = BuiltIns.edition(stemmingOf(signature));
                     return signature.argumentTypes().stream()
                                     .anyMatch(SqlType.REGCONFIG::sameTypeAs)
                             ? (c, a) ->
@@ -88,6 +89,10 @@ public final class AnalysisFunctions {
                                             Arrays.copyOfRange(a, 1, a.length))
                             : (c, a) -> function.call(c, stems.apply(Configurations.current(c)), a);
                 });
+    }
+
+    static Stemming stemmingOf(Signature call) {
+        return new Stemming(call.revision().isNewer(), call.revision().isExact());
     }
 
     private static TsVector vector(CallContext context, Configuration configuration, String text) {

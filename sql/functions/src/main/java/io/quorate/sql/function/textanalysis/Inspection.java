@@ -54,8 +54,7 @@ final class Inspection {
                         (_, a) -> {
                             Dictionary named = dictionary(longAt(a, 0));
                             return lexemes(
-                                    call.isRevised() ? named.withNewerStems() : named,
-                                    textAt(a, 1));
+                                    named.with(AnalysisFunctions.stemmingOf(call)), textAt(a, 1));
                         });
     }
 

@@ -10,6 +10,7 @@ import io.quorate.sql.type.textsearch.TsQuery.Term;
 import io.quorate.sql.type.textsearch.TsVector;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,6 +25,8 @@ final class FrequencyRank {
     private static final float FAR_APART = 1e-30f;
     private static final int NEAR_MAX = 100;
 
+    private static final Comparator<Term> BY_LEXEME = Comparator.comparing(Term::lexeme);
+
     private final float[] weights;
     private final TsVector vector;
 
@@ -33,15 +36,28 @@ final class FrequencyRank {
     }
 
     float of(TsQuery query) {
-        Map<ByteSlice, Term> terms = new TreeMap<>();
-        for (Term term : query.terms()) {
-            terms.put(term.lexeme(), term);
-        }
+        Map<ByteSlice, Term> terms = distinct(query.terms());
         return terms.size() > 1
                         && query.root() instanceof Binary root
                         && root.operator() != Operator.OR
                 ? byProximity(terms.values())
                 : byOccurrences(terms.values());
+    }
+
+    /// Keeps one term of each lexeme. Of `a` and `a:*`, PostgreSQL keeps the one that its sort puts first.
+    private static Map<ByteSlice, Term> distinct(List<Term> written) {
+        Map<ByteSlice, Term> terms = new TreeMap<>();
+        boolean isAmbiguous = false;
+        for (Term term : written) {
+            Term other = terms.put(term.lexeme(), term);
+            isAmbiguous |= other != null && other.prefix() != term.prefix();
+        }
+        if (isAmbiguous) {
+            List<Term> sorted = new ArrayList<>(written.reversed());
+            new Quicksort<>(sorted, BY_LEXEME).sort();
+            sorted.reversed().forEach(term -> terms.put(term.lexeme(), term));
+        }
+        return terms;
     }
 
     /// The average over the terms.
