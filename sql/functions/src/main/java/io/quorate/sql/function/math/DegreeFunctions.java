@@ -80,7 +80,7 @@ public final class DegreeFunctions {
 
     private static double sine(double degrees) {
         double angle = reduced(degrees);
-        boolean negative = angle < 0;
+        boolean negative = Math.copySign(1, angle) < 0;
         angle = Math.abs(angle);
         if (angle > 180) {
             angle = 360 - angle;
