@@ -63,7 +63,7 @@ public final class Comparison {
         }
         String shrunk =
                 Shrinking.shrink(sql, shorter -> difference.equals(difference(shorter, judge)));
-        String reason = known.reasonOf(difference, shrunk);
+        String reason = known.reasonOf(causeOf(difference, shrunk, judge), shrunk);
         if (reason != null) {
             explained.merge(reason, 1, Integer::sum);
             return;
@@ -79,6 +79,30 @@ public final class Comparison {
                         + postgres.ask(shrunk)
                         + "\nQuorate: "
                         + quorate.ask(shrunk));
+    }
+
+    /// Returns the kind of difference that explains the one found, or else that one.
+    private String causeOf(String difference, String sql, Judge judge) {
+        boolean magnifiesLastDigit =
+                List.of("rows", "last digits").contains(difference)
+                        && Shrinking.parts(sql).stream()
+                                .anyMatch(part -> "last digit".equals(difference(part, judge)));
+        if (magnifiesLastDigit) {
+            return "last digit";
+        }
+        return hasTwoFaults(sql) ? "two faults" : difference;
+    }
+
+    /// Whether both databases refuse the statement, and each raises the other's error for a part of it.
+    private boolean hasTwoFaults(String sql) {
+        return postgres.ask(sql) instanceof Answer.Failure expected
+                && quorate.ask(sql) instanceof Answer.Failure actual
+                && refusesAPart(postgres, sql, actual)
+                && refusesAPart(quorate, sql, expected);
+    }
+
+    private static boolean refusesAPart(Answer.Source database, String sql, Answer.Failure error) {
+        return Shrinking.parts(sql).stream().map(database::ask).anyMatch(error::equals);
     }
 
     private @Nullable String difference(String sql, Judge judge) {

@@ -2,6 +2,7 @@ package io.quorate.sql.compare;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Says how two answers to one statement differ.
@@ -15,6 +16,7 @@ public enum Judge {
 
     private static final Pattern ZEROS = Pattern.compile("(\\.\\d*?)0+(?=\\||$)");
     private static final Pattern POINT = Pattern.compile("\\.(?=\\||$)");
+    private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?(e[-+]\\d+)?");
     private static final double LAST_DIGIT = 1e-15;
     private static final double LAST_DIGITS = 1e-12;
 
@@ -69,11 +71,21 @@ public enum Judge {
     }
 
     private static boolean isNearly(String expected, String actual, double tolerance) {
-        try {
-            double right = Double.parseDouble(expected);
-            return Math.abs(Double.parseDouble(actual) - right) <= tolerance * Math.abs(right);
-        } catch (NumberFormatException noNumber) {
+        if (!NUMBER.matcher(expected)
+                .replaceAll("0")
+                .equals(NUMBER.matcher(actual).replaceAll("0"))) {
             return false;
         }
+        double[] right = numbersIn(expected);
+        double[] found = numbersIn(actual);
+        return IntStream.range(0, right.length)
+                .allMatch(i -> Math.abs(found[i] - right[i]) <= tolerance * Math.abs(right[i]));
+    }
+
+    private static double[] numbersIn(String row) {
+        return NUMBER.matcher(row)
+                .results()
+                .mapToDouble(match -> Double.parseDouble(match.group()))
+                .toArray();
     }
 }

@@ -23,6 +23,20 @@ final class Shrinking {
         return new Shrinking(sql, remarkable).run();
     }
 
+    /// Returns a query for each run of the statement's tokens whose brackets are balanced.
+    static List<String> parts(String sql) {
+        Shrinking whole = new Shrinking(sql, _ -> false);
+        List<String> parts = new ArrayList<>();
+        for (int from = 1; from < whole.tokens.size(); from++) {
+            for (int to = from + 1; to <= whole.tokens.size(); to++) {
+                if (whole.isBalanced(from, to - from)) {
+                    parts.add("SELECT " + String.join(" ", whole.tokens.subList(from, to)));
+                }
+            }
+        }
+        return parts;
+    }
+
     private String run() {
         boolean shorter = true;
         while (shorter) {
