@@ -13,6 +13,8 @@ import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.memory.MemoryClaim;
 import io.quorate.common.memory.MemoryPool;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.common.text.CharacterEncoding;
+import io.quorate.pgwire.codec.FrontendParser;
 import io.quorate.pgwire.internal.ProxyProtocol;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.io.IOException;
@@ -25,6 +27,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -126,12 +129,25 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
 
     private volatile Runnable whenLost = () -> {};
 
+    /// Gives the encoding of the next message. Owned by the connection's thread.
+    private Supplier<CharacterEncoding> encoding = () -> CharacterEncoding.UTF8;
+
     ConnectionIo(Env env, ClientChannel channel, InputMemory input, MemoryPool memory) {
         super(FrontendMessage.class);
         this.env = env;
         this.channel = channel;
         this.input = input;
         this.output = new MemoryAccount(memory).open("the output buffer");
+    }
+
+    void decodeWith(Supplier<CharacterEncoding> clientEncoding) {
+        encoding = clientEncoding;
+    }
+
+    private FrontendMessage decoded(FrontendMessage message) {
+        return message instanceof FrontendMessage.Encoded encoded
+                ? FrontendParser.decode(encoded, encoding.get())
+                : message;
     }
 
     /// The next message; waits for it. [FrontendMessage.Gone] at the end, again and again.
@@ -197,7 +213,7 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
             return null;
         }
         consumed++;
-        return taken.set(takenFrom++, CONSUMED);
+        return decoded(taken.set(takenFrom++, CONSUMED));
     }
 
     /// The next message if it is there already, without taking it.
@@ -211,7 +227,7 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         if (takenFrom + skipped == taken.size() && (skipped == 0 || heldBytes <= AHEAD_BYTES_MAX)) {
             fetch(waitNanos);
         }
-        return takenFrom + skipped < taken.size() ? taken.get(takenFrom + skipped) : null;
+        return takenFrom + skipped < taken.size() ? decoded(taken.get(takenFrom + skipped)) : null;
     }
 
     private void fetch(long waitNanos) {

@@ -132,6 +132,7 @@ final class Conversation {
             return true;
         }
         idle = false;
+        followEncoding();
         if (justBound != null) {
             followBind(justBound, message);
         }
@@ -157,6 +158,8 @@ final class Conversation {
                     FrontendMessage.CopyFail _ ->
                     throw Check.unreachable("ignored above");
             case FrontendMessage.Postponed _ -> throw Check.unreachable("the caller receives it");
+            case FrontendMessage.Encoded _ ->
+                    throw Check.unreachable("it is decoded when it is taken");
             case FrontendMessage.FunctionCall call -> functionCall(call);
             case FrontendMessage.Opening _ ->
                     throw new QuorateException(
@@ -238,11 +241,13 @@ final class Conversation {
             for (int i = 0; i < script.size(); i++) {
                 if (i > 0) {
                     complete(last);
-                } else if (script.size() == 1) {
-                    session.expectSync();
                 }
                 pipeline.setScript(script.subList(i + 1, script.size()));
-                last = runSimple(session.prepare(script.get(i)));
+                Prepared prepared = session.prepare(script.get(i));
+                if (script.size() == 1 && mayCommitItself(prepared.returnsRows())) {
+                    session.expectSync();
+                }
+                last = runSimple(prepared);
             }
             // The last statement is complete only once the implicit transaction has committed.
             session.sync();
@@ -252,6 +257,18 @@ final class Conversation {
         }
         pipeline.setScript(null);
         ready();
+    }
+
+    /// Whether a statement may commit before its rows are written. The conversion of a row can fail,
+    /// and that error must roll the statement back.
+    private boolean mayCommitItself(boolean returnsRows) {
+        return !returnsRows || session.clientEncoding().isUtf8();
+    }
+
+    /// Makes replies follow the session's encoding. An error does not call this: it goes out in the
+    /// encoding of its statement, even if its rollback restores another.
+    private void followEncoding() {
+        reply.setEncoding(session.clientEncoding());
     }
 
     private Outcome runSimple(Prepared prepared) {
@@ -277,7 +294,8 @@ final class Conversation {
                 case FrontendMessage.Execute execute -> {
                     Portals.Entry bound = portals.require(execute.portal());
                     if (io.peek() instanceof FrontendMessage.Sync
-                            && !bound.portal().readsFromClient()) {
+                            && !bound.portal().readsFromClient()
+                            && mayCommitItself(bound.portal().returnsRows())) {
                         session.expectSync();
                     }
                     complete(run(bound, execute.rowsMax()));
@@ -418,12 +436,14 @@ final class Conversation {
                 portal.execute(
                         rowsMax,
                         values -> {
+                            followEncoding();
                             reply.dataRow(portal.columns(), bound.resultFormats(), values);
                             if (reply.buffer().length() >= FLUSH_BYTES) {
                                 io.send(reply.buffer());
                             }
                         });
         descriptions.forget();
+        followEncoding();
         sendNotices();
         return switch (outcome) {
             case Outcome.CopyIn copy -> new Outcome.Complete(receive(copy));
@@ -464,6 +484,7 @@ final class Conversation {
     private void ready() {
         drain.beforeReady();
         idle = true;
+        followEncoding();
         descriptions.forget();
         if (session.transactionStatus() == TransactionStatus.IDLE) {
             portals.closeAll();

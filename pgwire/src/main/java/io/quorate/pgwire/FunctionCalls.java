@@ -26,7 +26,10 @@ final class FunctionCalls {
                             "the function call protocol is not supported")
                     .withHint("Call the function in a SELECT.");
         }
-        session.expectSync();
+        // The conversion of the result can fail, so the call must not commit before it.
+        if (session.clientEncoding().isUtf8()) {
+            session.expectSync();
+        }
         Prepared prepared = calls.prepareCall(call.oid());
         FrontendMessage.Bind arguments = call.arguments();
         checkCounts(arguments, prepared.parameterTypes().length);
@@ -42,6 +45,7 @@ final class FunctionCalls {
                             portal.columns().getFirst().writeBinary(value, encoded);
                         } else if (value != null) {
                             portal.columns().getFirst().writeText(value, encoded);
+                            session.clientEncoding().convertTail(encoded, 0);
                         }
                     });
         }

@@ -219,6 +219,8 @@ final class PgConnection implements Client {
         }
         current = session;
         io.whenLost(session::abandon);
+        io.decodeWith(session::clientEncoding);
+        reply.setEncoding(session.clientEncoding());
         cancelKeys.register(session, this);
         try {
             Map<String, String> reported = greet(startup, session);

@@ -1,6 +1,5 @@
 package io.quorate.pgwire;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /// Encodes frontend messages from the lines of a script. `-` names the unnamed statement or portal.
+/// In text, `«HEX»` stands for those bytes.
 ///
 /// | Line | Sends |
 /// |---|---|
 /// | `Query SQL`, `Parse STATEMENT SQL`, `Execute PORTAL [ROWS]` | that message |
 /// | `Bind PORTAL STATEMENT VALUE...` | text values, or bytes as `text:HEX` and `binary:HEX` |
+/// | `BindBinary PORTAL STATEMENT VALUE...` | as Bind, and asks for binary results |
 /// | `Describe KIND NAME`, `Close KIND NAME` | of a statement (`S`) or a portal (`P`) |
 /// | `Sync`, `Flush`, `CopyData LINE`, `CopyDone`, `CopyFail` | that message |
 /// | `Run SQL` | Parse, Bind and Execute, all unnamed |
@@ -28,13 +29,13 @@ final class Messages {
             case "Query" -> message('Q', rest);
             case "Parse" ->
                     message('P', name(words[1]), rest.substring(words[1].length()), (short) 0);
-            case "Bind" -> bind(words);
+            case "Bind", "BindBinary" -> bind(words);
             case "Describe", "Close" -> message(line.charAt(0), words[1].charAt(0), name(words[2]));
             case "Execute" ->
                     message('E', name(words[1]), words.length > 2 ? Integer.parseInt(words[2]) : 0);
             case "Sync" -> message('S');
             case "Flush" -> message('H');
-            case "CopyData" -> message('d', (rest + "\n").getBytes(StandardCharsets.UTF_8));
+            case "CopyData" -> message('d', bytesOf(rest + "\n"));
             case "CopyDone" -> message('c');
             case "CopyFail" -> message('f', "stopped");
             case "Run" ->
@@ -61,7 +62,7 @@ final class Messages {
         ByteWriter out = new ByteWriter();
         for (Object field : fields) {
             switch (field) {
-                case String text -> out.putRaw(ByteSlice.utf8(text + '\0'));
+                case String text -> out.putRaw(bytesOf(text + '\0'));
                 case Character letter -> out.putByte(letter);
                 case Short number -> out.putShort(number);
                 case Integer number -> out.putInt(number);
@@ -81,7 +82,17 @@ final class Messages {
             formats = concat(formats, (short) (parts[0].equals("binary") ? 1 : 0));
             values = concat(values, value.length, value);
         }
-        return message('B', name(words[1]), name(words[2]), formats, values, (short) 0);
+        byte[] results = words[0].equals("Bind") ? concat((short) 0) : concat((short) 1, (short) 1);
+        return message('B', name(words[1]), name(words[2]), formats, values, results);
+    }
+
+    private static byte[] bytesOf(String text) {
+        ByteWriter out = new ByteWriter();
+        String[] parts = text.split("[«»]", -1);
+        for (int i = 0; i < parts.length; i++) {
+            out.putRaw(i % 2 == 0 ? parts[i].getBytes(StandardCharsets.UTF_8) : hex(parts[i]));
+        }
+        return out.toByteArray();
     }
 
     private static String name(String word) {

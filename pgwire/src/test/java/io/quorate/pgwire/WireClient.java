@@ -10,7 +10,9 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -91,13 +93,17 @@ final class WireClient implements AutoCloseable {
         };
     }
 
-    /// Severity and SQLSTATE, and the routine where drivers act on it. The wording is free.
+    /// Severity and SQLSTATE, and the routine where drivers act on it. The wording is free,
+    /// except for what RAISE says in another encoding than UTF-8.
     private static String diagnostic(ByteBuffer body) {
         Map<Character, String> fields = new HashMap<>();
         for (byte code = body.get(); code != 0; code = body.get()) {
             fields.put((char) code, string(body));
         }
         String line = fields.get('V') + " " + fields.get('C');
+        if ("P0001".equals(fields.get('C')) && fields.get('M').startsWith("«")) {
+            return line + " " + fields.get('M');
+        }
         return "RevalidateCachedQuery".equals(fields.get('R'))
                 ? line + " " + fields.get('R')
                 : line;
@@ -130,6 +136,9 @@ final class WireClient implements AutoCloseable {
         }
         byte[] bytes = new byte[length];
         body.get(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)
+                ? text
+                : "«" + HexFormat.of().formatHex(bytes) + "»";
     }
 }

@@ -7,11 +7,9 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -178,7 +176,7 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
                             ErrorCode.FEATURE_NOT_SUPPORTED));
             return;
         }
-        MessageReader reader = new MessageReader(body);
+        MessageReader reader = new MessageReader(body, CharacterEncoding.UTF8);
         Map<String, String> parameters = new LinkedHashMap<>();
         try {
             for (String name = reader.string(); !name.isEmpty(); name = reader.string()) {
@@ -221,7 +219,7 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         admission.admit(length - 4);
         loginBytes += isLimited ? length : 0;
         if (sasl == Sasl.NONE) {
-            out.add(parse(type, read(in, length - 4)));
+            out.add(FrontendParser.parse(type, read(in, length - 4)));
             return;
         }
         expected = Sasl.NONE;
@@ -262,7 +260,7 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
     /// Returns the error that waits in the place of the long message, and counts as an empty one.
     private FrontendMessage refuseLong(QuorateException refusal) {
         admission.admit(0);
-        return malformed(longType, refusal.message(), refusal.code().sqlState());
+        return new FrontendMessage.Malformed(refusal.message(), refusal.sqlState(), longType);
     }
 
     /// Goes on with a postponed message, beginning with the bytes that have arrived already.
@@ -299,20 +297,8 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         missingBytes -= count;
         if (missingBytes == 0 && body != null) {
             longBody = null;
-            out.add(parse(longType, ByteSlice.wrap(body)));
+            out.add(FrontendParser.parse(longType, ByteSlice.wrap(body)));
         }
-    }
-
-    private static FrontendMessage parse(char type, ByteSlice body) {
-        try {
-            return FrontendParser.parse(type, body);
-        } catch (MalformedMessage wrong) {
-            return malformed(type, wrong.message(), wrong.sqlState());
-        }
-    }
-
-    private static FrontendMessage malformed(char type, String error, String sqlState) {
-        return new FrontendMessage.Malformed(error, sqlState, type);
     }
 
     private void breakOff(@Nullable String error, List<Object> out) {
@@ -324,43 +310,5 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         byte[] bytes = new byte[count];
         in.readBytes(bytes);
         return ByteSlice.wrap(bytes);
-    }
-
-    /// Strict UTF-8; PostgreSQL's error for anything else.
-    static String utf8(ByteSlice bytes) throws MalformedMessage {
-        // Lenient decoding is much faster, and leaves U+FFFD in place of invalid bytes.
-        String text = bytes.toUtf8();
-        if (text.indexOf(0xfffd) < 0) {
-            return text;
-        }
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT)
-                    .decode(bytes.asByteBuffer())
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw new MalformedMessage(
-                    "invalid byte sequence for encoding \"UTF8\": " + firstInvalid(bytes), "22021");
-        }
-    }
-
-    private static String firstInvalid(ByteSlice bytes) {
-        ByteBuffer in = bytes.asByteBuffer();
-        java.nio.CharBuffer sink = java.nio.CharBuffer.allocate(bytes.length() + 1);
-        java.nio.charset.CoderResult result =
-                StandardCharsets.UTF_8
-                        .newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPORT)
-                        .onUnmappableCharacter(CodingErrorAction.REPORT)
-                        .decode(in, sink, true);
-        StringBuilder text = new StringBuilder();
-        int count = result.isError() ? result.length() : 1;
-        for (int i = 0; i < count && in.position() + i < bytes.length(); i++) {
-            text.append(i == 0 ? "" : " ")
-                    .append(String.format("0x%02x", bytes.get(in.position() + i)));
-        }
-        return text.toString();
     }
 }

@@ -1,17 +1,40 @@
 package io.quorate.pgwire.codec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The body of each kind of message.
-final class FrontendParser {
+public final class FrontendParser {
     private FrontendParser() {}
 
-    static FrontendMessage parse(char type, ByteSlice body) throws MalformedMessage {
-        MessageReader in = new MessageReader(body);
+    /// Parses a message before its encoding is known.
+    static FrontendMessage parse(char type, ByteSlice body) {
+        MessageReader in = new MessageReader(body, CharacterEncoding.UTF8);
+        FrontendMessage message = parse(type, in);
+        return in.isAscii() ? message : new FrontendMessage.Encoded(type, body, message);
+    }
+
+    /// Returns what a message says in an encoding.
+    public static FrontendMessage decode(
+            FrontendMessage.Encoded message, CharacterEncoding encoding) {
+        return encoding.isUtf8()
+                ? message.inUtf8()
+                : parse(message.type(), new MessageReader(message.body(), encoding));
+    }
+
+    private static FrontendMessage parse(char type, MessageReader in) {
+        try {
+            return fields(type, in);
+        } catch (MalformedMessage wrong) {
+            return new FrontendMessage.Malformed(wrong.message(), wrong.sqlState(), type);
+        }
+    }
+
+    private static FrontendMessage fields(char type, MessageReader in) throws MalformedMessage {
         FrontendMessage message =
                 switch (type) {
                     case 'Q' -> new FrontendMessage.Query(in.string());
@@ -23,7 +46,7 @@ final class FrontendParser {
                     case 'H' -> new FrontendMessage.Flush();
                     case 'S' -> new FrontendMessage.Sync();
                     case 'X' -> new FrontendMessage.Terminate();
-                    case 'd' -> new FrontendMessage.CopyData(in.bytes(body.length()));
+                    case 'd' -> new FrontendMessage.CopyData(in.rest());
                     case 'c' -> new FrontendMessage.CopyDone();
                     case 'f' -> new FrontendMessage.CopyFail(in.string());
                     case 'F' -> functionCall(in);
@@ -35,11 +58,11 @@ final class FrontendParser {
 
     /// @param isInitial whether it is the client's first, which names the mechanism
     static FrontendMessage sasl(ByteSlice body, boolean isInitial) throws MalformedMessage {
-        MessageReader in = new MessageReader(body);
+        MessageReader in = new MessageReader(body, CharacterEncoding.UTF8);
         String mechanism = isInitial ? in.string() : "";
         ByteSlice data = in.bytes(isInitial ? in.int32() : body.length());
         in.end();
-        return new FrontendMessage.SaslResponse(mechanism, FrontendDecoder.utf8(data));
+        return new FrontendMessage.SaslResponse(mechanism, in.decode(data));
     }
 
     private static FrontendMessage parseMessage(MessageReader in) throws MalformedMessage {

@@ -1,15 +1,25 @@
 package io.quorate.pgwire.codec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the fields of one message's body.
 final class MessageReader {
     private final ByteSlice body;
+    private final CharacterEncoding encoding;
     private int position;
+    private boolean isAscii = true;
 
-    MessageReader(ByteSlice body) {
+    MessageReader(ByteSlice body, CharacterEncoding encoding) {
         this.body = body;
+        this.encoding = encoding;
+    }
+
+    /// Whether all strings so far were ASCII, and so mean the same in every encoding.
+    boolean isAscii() {
+        return isAscii;
     }
 
     int readByte() throws MalformedMessage {
@@ -26,20 +36,35 @@ final class MessageReader {
     }
 
     String string() throws MalformedMessage {
+        int bits = 0;
         for (int end = position; end < body.length(); end++) {
-            if (body.get(end) == 0) {
-                String text =
-                        end == position ? "" : FrontendDecoder.utf8(body.slice(position, end));
+            byte next = body.get(end);
+            if (next == 0) {
+                isAscii &= bits >= 0;
+                ByteSlice bytes = body.slice(position, end);
                 position = end + 1;
-                return text;
+                return bytes.isEmpty() ? "" : bits >= 0 ? bytes.toUtf8() : decode(bytes);
             }
+            bits |= next;
         }
         throw new MalformedMessage("invalid string in message", "08P01");
+    }
+
+    String decode(ByteSlice bytes) throws MalformedMessage {
+        try {
+            return encoding.decode(bytes);
+        } catch (QuorateException invalid) {
+            throw new MalformedMessage(invalid.message(), invalid.sqlState());
+        }
     }
 
     ByteSlice bytes(int count) throws MalformedMessage {
         int start = advance(count);
         return body.slice(start, position);
+    }
+
+    ByteSlice rest() throws MalformedMessage {
+        return bytes(body.length() - position);
     }
 
     /// Consumes this many bytes, and returns the position of the first.

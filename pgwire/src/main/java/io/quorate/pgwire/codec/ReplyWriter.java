@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.PiecedBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
@@ -25,6 +26,7 @@ public final class ReplyWriter {
 
     private final ByteWriter out;
     private int unfinished = NONE;
+    private CharacterEncoding encoding = CharacterEncoding.UTF8;
 
     public ReplyWriter(ByteWriter out) {
         this.out = out;
@@ -32,6 +34,12 @@ public final class ReplyWriter {
 
     public ByteWriter buffer() {
         return out;
+    }
+
+    /// Chooses the encoding of the messages that follow. A message with a character that it lacks
+    /// throws 22P05, except for errors, notices and settings.
+    public void setEncoding(CharacterEncoding clientEncoding) {
+        encoding = clientEncoding;
     }
 
     public void authenticationOk() {
@@ -68,7 +76,7 @@ public final class ReplyWriter {
     public void parameterStatus(String name, String value) {
         int start = begin('S');
         string(name);
-        string(value);
+        lenientString(value);
         end(start);
     }
 
@@ -151,6 +159,7 @@ public final class ReplyWriter {
                 columns.get(i).writeBinary(value, out);
             } else {
                 columns.get(i).writeText(value, out);
+                encoding.convertTail(out, lengthAt + Integer.BYTES);
             }
             out.setInt(lengthAt, out.length() - lengthAt - 4);
             if (out.length() - start > ROW_BYTES_MAX) {
@@ -211,7 +220,16 @@ public final class ReplyWriter {
         });
     }
 
+    /// As in PostgreSQL, an error that the client's encoding cannot express becomes 22P05.
     public void error(String severity, QuorateException error) {
+        try {
+            errorFields(severity, error);
+        } catch (QuorateException untranslatable) {
+            errorFields(severity, untranslatable);
+        }
+    }
+
+    private void errorFields(String severity, QuorateException error) {
         int start = begin('E');
         field('S', severity);
         field('V', severity);
@@ -237,7 +255,7 @@ public final class ReplyWriter {
         field('S', severity);
         field('V', severity);
         field('C', sqlState);
-        field('M', message);
+        lenientField('M', message);
         out.putByte(0);
         end(start);
     }
@@ -246,14 +264,15 @@ public final class ReplyWriter {
         error("FATAL", code.sqlState(), message);
     }
 
+    /// A notice may follow the commit of its statement, so it must not fail.
     public void notice(Notice notice) {
         int start = begin('N');
         field('S', notice.severity());
         field('V', notice.severity());
         field('C', notice.sqlState());
-        field('M', notice.message());
-        field('D', notice.detail());
-        field('H', notice.hint());
+        lenientField('M', notice.message());
+        lenientField('D', notice.detail());
+        lenientField('H', notice.hint());
         out.putByte(0);
         end(start);
     }
@@ -273,8 +292,20 @@ public final class ReplyWriter {
         }
     }
 
+    private void lenientField(char type, @Nullable String value) {
+        if (value != null) {
+            out.putByte(type);
+            lenientString(value);
+        }
+    }
+
+    private void lenientString(String text) {
+        encoding.writeLeniently(text, out);
+        out.putByte(0);
+    }
+
     private void string(String text) {
-        out.putUtf8(text);
+        encoding.write(text, out);
         out.putByte(0);
     }
 

@@ -79,6 +79,12 @@ public sealed interface FrontendMessage {
     /// @param arguments those of the function, with the format of its result
     record FunctionCall(int oid, Bind arguments) implements FrontendMessage {}
 
+    /// Not a message yet: one whose strings go beyond ASCII. An earlier message may still change the
+    /// client's encoding, so it is decoded when its turn comes.
+    ///
+    /// @param inUtf8 the message, if the encoding is UTF-8 by then
+    record Encoded(char type, ByteSlice body, FrontendMessage inUtf8) implements FrontendMessage {}
+
     /// Not a message: a long one has been announced, and the connection reads nothing until
     /// `resume` is called. That takes null to receive the message, or the error to put in its place.
     record Postponed(int length, Consumer<@Nullable QuorateException> resume)

@@ -19,9 +19,9 @@ public interface ResultColumn {
 
     int typeModifier();
 
-    /// Appends the text form of a value that is not null.
+    /// Appends the text form of a value that is not null, in UTF-8.
     void writeText(Object value, ByteWriter out);
 
-    /// Appends the binary form of a value that is not null.
+    /// Appends the binary form of a value that is not null. Text in it has the client's encoding.
     void writeBinary(Object value, ByteWriter out);
 }

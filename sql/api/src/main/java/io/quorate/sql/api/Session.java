@@ -2,6 +2,7 @@ package io.quorate.sql.api;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -19,6 +20,11 @@ public interface Session extends AutoCloseable {
     /// The settings that clients are told of, with their values now.
     /// The same object as long as nothing changes.
     Map<String, String> reportedSettings();
+
+    /// The encoding of the client's text, as it is set now.
+    default CharacterEncoding clientEncoding() {
+        return CharacterEncoding.UTF8;
+    }
 
     /// Cuts a script into statements; syntax errors of any of them are thrown here. Empty if there
     /// is nothing but blanks and comments.

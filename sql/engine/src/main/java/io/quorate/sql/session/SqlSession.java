@@ -6,6 +6,7 @@ import io.quorate.common.env.Clock;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.common.trace.TraceLevel;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Portal;
@@ -742,6 +743,11 @@ public final class SqlSession
     @Override
     public int processId() {
         return session.login().processId();
+    }
+
+    @Override
+    public CharacterEncoding clientEncoding() {
+        return session.settings().clientEncoding();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.sql.function;
 
 import io.quorate.common.env.RandomSource;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
@@ -62,7 +63,8 @@ final class TestContext implements CallContext, CatalogLookup {
                         format.names(),
                         format.positions(),
                         false,
-                        format.currencySymbol());
+                        format.currencySymbol(),
+                        CharacterEncoding.UTF8);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.sql.type;
 
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.type.tid.RowPositions;
 import io.quorate.sql.type.zone.Zone;
 import java.time.ZoneId;
@@ -19,6 +20,7 @@ import java.time.ZoneId;
 /// @param positions how the `tid` of a row is shown
 /// @param prefersOwnAbbreviations whether an abbreviation in input first means a clock of `zone`
 /// @param currencySymbol that of `lc_monetary`, for the `L` of `to_char`; a blank in the locale `C`
+/// @param encoding `client_encoding`, in which binary forms hold their text
 public record SessionFormat(
         Zone zone,
         DateStyle dateStyle,
@@ -30,7 +32,8 @@ public record SessionFormat(
         ObjectNames names,
         RowPositions positions,
         boolean prefersOwnAbbreviations,
-        char currencySymbol) {
+        char currencySymbol,
+        CharacterEncoding encoding) {
     public SessionFormat(
             Zone zone,
             DateStyle dateStyle,
@@ -51,7 +54,8 @@ public record SessionFormat(
                 names,
                 RowPositions.NONE,
                 false,
-                ' ');
+                ' ',
+                CharacterEncoding.UTF8);
     }
 
     public enum DateStyle {
@@ -100,7 +104,8 @@ public record SessionFormat(
                 names,
                 positions,
                 prefersOwnAbbreviations,
-                currencySymbol);
+                currencySymbol,
+                encoding);
     }
 
     public SessionFormat withTransactionMicros(long micros) {
@@ -115,7 +120,8 @@ public record SessionFormat(
                 names,
                 positions,
                 prefersOwnAbbreviations,
-                currencySymbol);
+                currencySymbol,
+                encoding);
     }
 
     public SessionFormat withNames(ObjectNames newNames) {
@@ -130,7 +136,8 @@ public record SessionFormat(
                 newNames,
                 positions,
                 prefersOwnAbbreviations,
-                currencySymbol);
+                currencySymbol,
+                encoding);
     }
 
     public SessionFormat withPositions(RowPositions newPositions) {
@@ -145,7 +152,8 @@ public record SessionFormat(
                 names,
                 newPositions,
                 prefersOwnAbbreviations,
-                currencySymbol);
+                currencySymbol,
+                encoding);
     }
 
     public SessionFormat preferringOwnAbbreviations() {
@@ -160,6 +168,23 @@ public record SessionFormat(
                 names,
                 positions,
                 true,
-                currencySymbol);
+                currencySymbol,
+                encoding);
+    }
+
+    public SessionFormat withEncoding(CharacterEncoding newEncoding) {
+        return new SessionFormat(
+                zone,
+                dateStyle,
+                dateOrder,
+                intervalStyle,
+                extraFloatDigits,
+                byteaHex,
+                transactionMicros,
+                names,
+                positions,
+                prefersOwnAbbreviations,
+                currencySymbol,
+                newEncoding);
     }
 }

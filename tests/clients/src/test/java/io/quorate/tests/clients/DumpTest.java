@@ -164,6 +164,26 @@ class DumpTest {
     }
 
     @Test
+    void aDumpInLatin1Loads(@TempDir Path folder) throws IOException, InterruptedException {
+        String file = folder.resolve("latin1.sql").toString();
+        postgres.run(
+                "createdb",
+                "--template=template0",
+                "--encoding=LATIN1",
+                "--locale=C",
+                "dump_latin1");
+        postgres.psql(
+                "dump_latin1",
+                "-c",
+                "CREATE TABLE city AS SELECT 'Bogot' || chr(225) AS U&\"a\\00f1o\"");
+        postgres.run("pg_dump", "--encoding=LATIN1", "--file=" + file, "dump_latin1");
+        quorate.run("createdb", "dump_latin1");
+        otherNode.psql("dump_latin1", "-f", file);
+        assertThat(quorate.psql("dump_latin1", "-c", "TABLE city")).startsWith("año\nBogotá\n");
+        quorate.run("dropdb", "dump_latin1");
+    }
+
+    @Test
     @LongTier
     void cronJobsMoveInBothDirections(@TempDir Path folder)
             throws IOException, InterruptedException {

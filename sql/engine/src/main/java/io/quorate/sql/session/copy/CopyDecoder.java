@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
@@ -11,7 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts a stream of pieces into lines and these into fields. A line may span pieces; in csv a quoted
-/// field may span lines.
+/// field may span lines. Pieces are converted to UTF-8 first, because in some encodings the second
+/// byte of a character can look like a backslash or a delimiter.
 public final class CopyDecoder implements CopyReader {
     private static final int EXCERPT_CHARACTERS = 100;
     private static final int LONG_LINE_BYTES = 1 << 20;
@@ -37,8 +39,20 @@ public final class CopyDecoder implements CopyReader {
     private boolean begun;
     private boolean storedByteOrderMark;
 
-    /// Whether a line has ended with a line feed; a lone carriage return is an error then.
-    private boolean hasLineFeeds;
+    /// Whether the current line of text format has an unescaped `\.`.
+    private boolean hasMarker;
+
+    /// How the first line has ended, and so how all must end; null before that.
+    private @Nullable LineEnd lineEnd;
+
+    private enum LineEnd {
+        LF,
+        CR,
+        CRLF
+    }
+
+    /// The beginning of a character that the last piece has cut off.
+    private ByteSlice unconverted = ByteSlice.EMPTY;
 
     /// Whether `\.` ends the data only if no line follows. Clients before PostgreSQL 18 send it last.
     private final boolean readsPastMarker;
@@ -71,21 +85,43 @@ public final class CopyDecoder implements CopyReader {
         this.fields = new CopyFields(options, options.delimiter(), columns);
     }
 
-    /// Lets the lines that grow long be read value by value, if they are text in UTF-8. Their rows then
+    /// Lets the lines that grow long be read value by value, if they are in text format. Their rows then
     /// go to the consumer of their [LongLine].
     CopyDecoder withLongLines(Supplier<LongLine> readers) {
-        longLines = !options.csv() && options.encoding().isUtf8() ? readers : null;
+        longLines = options.csv() ? null : readers;
         return this;
     }
 
     @Override
     public void data(ByteSlice piece) {
+        CharacterEncoding encoding = options.encoding();
+        if (encoding.isUtf8()) {
+            cut(piece);
+            return;
+        }
+        ByteSlice bytes = unconverted.concat(piece);
+        ByteWriter utf8 = new ByteWriter(bytes.length());
+        ByteSlice rest = bytes.slice(encoding.toUtf8(bytes, utf8));
+        cut(utf8.intoSlice());
+        unconverted = isOver() ? ByteSlice.EMPTY : rest;
+        if (!unconverted.isEmpty() && !encoding.isIncomplete(unconverted)) {
+            throw inCurrentLine(encoding.refusal(unconverted));
+        }
+    }
+
+    /// Whether a marker has ended the data, so that the rest is ignored.
+    private boolean isOver() {
+        return ended && !readsPastMarker;
+    }
+
+    /// Cuts a piece of UTF-8 into lines.
+    private void cut(ByteSlice piece) {
         CopyRowSize.count(line.length());
         int at = 0;
-        while (at < piece.length()) {
+        while (at < piece.length() && !isOver()) {
             int end = afterCarriageReturn || afterEscape ? at : endOfPlainRun(piece, at);
             if (line.length() == 0 && end > at && end < piece.length() && piece.get(end) == '\n') {
-                hasLineFeeds = true;
+                requireLineEnd(LineEnd.LF);
                 endLine(piece.slice(at, end));
             } else {
                 line.putRaw(piece.slice(at, end));
@@ -149,6 +185,12 @@ public final class CopyDecoder implements CopyReader {
     /// A last line needs no line end.
     @Override
     public void finish() {
+        if (!unconverted.isEmpty()) {
+            throw inCurrentLine(options.encoding().refusal(unconverted));
+        }
+        if (afterCarriageReturn) {
+            endLine(LineEnd.CR);
+        }
         if (options.csv() && inQuotes) {
             lineNumber++;
             String start =
@@ -162,6 +204,10 @@ public final class CopyDecoder implements CopyReader {
         }
         if (line.length() > 0 || longLine != null) {
             endLine();
+            // In CSV, only a line end makes `\.` a marker.
+            if (ended && options.csv()) {
+                markerAsRow();
+            }
         }
     }
 
@@ -180,52 +226,51 @@ public final class CopyDecoder implements CopyReader {
     private void take(byte next) {
         if (afterCarriageReturn) {
             afterCarriageReturn = false;
-            if (next == '\n') {
-                hasLineFeeds = true;
+            endLine(next == '\n' ? LineEnd.CRLF : LineEnd.CR);
+            if (next == '\n' || isOver()) {
                 return;
             }
-            if (hasLineFeeds && !ended) {
-                throw strayCarriageReturn();
-            }
         }
-        if (options.csv()) {
+        boolean isData = options.csv() ? inQuotes : afterEscape;
+        if (next == '\r' && !isData) {
+            afterCarriageReturn = true;
+        } else if (next == '\n' && !isData) {
+            endLine(LineEnd.LF);
+        } else if (options.csv()) {
             takeCsv(next);
         } else {
-            takeText(next);
+            hasMarker |= afterEscape && next == '.';
+            afterEscape = !afterEscape && next == '\\';
+            line.putByte(next);
         }
     }
 
-    private QuorateException strayCarriageReturn() {
-        return (options.csv()
-                        ? bad("unquoted carriage return found in data")
-                                .withHint("Use quoted CSV field to represent carriage return.")
-                        : bad("literal carriage return found in data")
-                                .withHint("Use \"\\r\" to represent carriage return."))
-                .withContext(place());
+    /// Refuses a line end of another kind than the first. It may be a part of a value.
+    private void requireLineEnd(LineEnd found) {
+        if (lineEnd == null) {
+            lineEnd = found;
+        } else if (lineEnd != found) {
+            boolean isReturn = lineEnd == LineEnd.LF || found == LineEnd.CR;
+            String name = isReturn ? "carriage return" : "newline";
+            String spelling = options.csv() ? "quoted CSV field" : isReturn ? "\"\\r\"" : "\"\\n\"";
+            throw inCurrentLine(
+                    bad((options.csv() ? "unquoted " : "literal ") + name + " found in data")
+                            .withHint(
+                                    "Use "
+                                            + spelling
+                                            + " to represent "
+                                            + name
+                                            + ", or end all lines alike."));
+        }
     }
 
-    private void takeText(byte next) {
-        if (afterEscape) {
-            afterEscape = false;
-            line.putByte(next);
-        } else if (next == '\n' || next == '\r') {
-            afterCarriageReturn = next == '\r';
-            hasLineFeeds |= next == '\n';
-            endLine();
-        } else {
-            afterEscape = next == '\\';
-            line.putByte(next);
-        }
+    /// Names the line that has not ended yet as the place of an error.
+    private QuorateException inCurrentLine(QuorateException error) {
+        lineNumber += longLine == null ? 1 : 0;
+        return error.withContext(place());
     }
 
     private void takeCsv(byte next) {
-        boolean lineEnd = next == '\n' || next == '\r';
-        if (lineEnd && !inQuotes) {
-            afterCarriageReturn = next == '\r';
-            hasLineFeeds |= next == '\n';
-            endLine();
-            return;
-        }
         if (next == '\n') {
             lineNumber++;
         }
@@ -239,6 +284,11 @@ public final class CopyDecoder implements CopyReader {
         line.putByte(next);
     }
 
+    private void endLine(LineEnd found) {
+        requireLineEnd(found);
+        endLine();
+    }
+
     private void endLine() {
         ByteSlice whole = line.toSlice();
         line.clear();
@@ -246,27 +296,25 @@ public final class CopyDecoder implements CopyReader {
     }
 
     private void endLine(ByteSlice bytes) {
+        // PostgreSQL 15 would end the data here, and drop the later rows without a word.
+        if (hasMarker && (longLine != null || bytes.length() != END_MARKER.length())) {
+            throw inCurrentLine(
+                    bad("end-of-copy marker is not alone on its line")
+                            .withHint("Write a backslash in a value as \"\\\\\"."));
+        }
         LongLine reader = longLine;
         if (reader != null) {
             longLine = null;
             addTo(reader, bytes, true);
             return;
         }
-        if (ended && readsPastMarker) {
-            ended = false;
-            try {
-                row(fields.split(END_MARKER));
-            } catch (QuorateException error) {
-                throw located(error, place() + ": " + excerpt(END_MARKER));
-            }
+        if (ended) {
+            markerAsRow();
         }
         lineNumber++;
-        if (ended) {
-            return;
-        }
         String text;
         try {
-            text = options.encoding().decode(bytes);
+            text = CharacterEncoding.UTF8.decode(bytes);
         } catch (QuorateException error) {
             throw hinted(error, CopyHints.ofBytes(bytes, options)).withContext(place());
         }
@@ -274,7 +322,7 @@ public final class CopyDecoder implements CopyReader {
         boolean marked = isFirst && CopyHints.hasByteOrderMark(bytes);
         begun = true;
         try {
-            if (isFirst && options.header()) {
+            if (isFirst && options.header() && !hasMarker) {
                 if (options.matchHeader()) {
                     checkHeader(split(text, options.delimiter()));
                 }
@@ -292,6 +340,16 @@ public final class CopyDecoder implements CopyReader {
                             ? null
                             : marked ? CopyHints.BYTE_ORDER_MARK : hint(error, text, isFirst);
             throw located(hinted(error, hint), place() + ": " + excerpt(text));
+        }
+    }
+
+    /// Reads the last line, `\.`, as a row after all.
+    private void markerAsRow() {
+        ended = false;
+        try {
+            row(fields.split(END_MARKER));
+        } catch (QuorateException error) {
+            throw located(error, place() + ": " + excerpt(END_MARKER));
         }
     }
 

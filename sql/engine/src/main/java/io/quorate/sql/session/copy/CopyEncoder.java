@@ -100,11 +100,7 @@ final class CopyEncoder {
             }
         }
         line.putByte('\n');
-        if (!options.encoding().isUtf8()) {
-            String text = line.toUtf8();
-            line.clear();
-            line.putRaw(options.encoding().encode(text));
-        }
+        options.encoding().convertTail(line, 0);
         return message;
     }
 

@@ -2,8 +2,8 @@ package io.quorate.sql.session.copy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.sql.type.encoding.CharacterEncoding;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.sql.session.copy;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.sql.type.encoding.CharacterEncoding;
+import io.quorate.common.text.CharacterEncoding;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.quorate.sql.session.copy;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.Option.Value;
-import io.quorate.sql.type.encoding.CharacterEncoding;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param nullText what stands for NULL
 /// @param matchHeader whether the first line must name the columns
-/// @param freeze accepted for PostgreSQL's scripts; it has no effect
 /// @param forceQuote columns whose values csv always quotes; null for all
 /// @param forceNull columns in which the null text is NULL also when quoted
 /// @param forceNotNull columns in which it is a value also when not quoted
@@ -29,7 +28,6 @@ public record CopyOptions(
         boolean matchHeader,
         char quote,
         char escape,
-        boolean freeze,
         @Nullable List<String> forceQuote,
         List<String> forceNull,
         List<String> forceNotNull,
@@ -37,7 +35,11 @@ public record CopyOptions(
 
     /// Reads the options of a statement; SYNTAX_ERROR, INVALID_PARAMETER_VALUE or
     /// FEATURE_NOT_SUPPORTED for what is no option, no value, or not carried out.
-    public static CopyOptions of(List<Option> options, boolean from) {
+    ///
+    /// @param clientEncoding applies unless an option names an encoding
+    public static CopyOptions of(
+            List<Option> options, boolean from, CharacterEncoding clientEncoding) {
+        CharacterEncoding encoding = clientEncoding;
         String format = format(options);
         boolean binary = format.equals("binary");
         boolean csv = format.equals("csv");
@@ -45,14 +47,12 @@ public record CopyOptions(
         String nullText = csv ? "" : "\\N";
         boolean header = false;
         boolean matchHeader = false;
-        boolean freeze = false;
         String quote = "\"";
         String escape = null;
         List<String> forceQuote = List.of();
         boolean forceAll = false;
         List<String> forceNull = List.of();
         List<String> forceNotNull = List.of();
-        CharacterEncoding encoding = CharacterEncoding.UTF8;
         Set<String> given = new HashSet<>();
         for (Option option : options) {
             if (!given.add(option.name())) {
@@ -74,7 +74,10 @@ public record CopyOptions(
                     matchHeader = isMatch(option);
                     header = matchHeader || option.flag();
                 }
-                case "freeze" -> freeze = option.flag();
+                case "freeze" -> {
+                    // It saves PostgreSQL a later vacuum, and rows need none here.
+                    boolean _ = option.flag();
+                }
                 case "quote" -> quote = option.text();
                 case "escape" -> escape = option.text();
                 case "encoding" -> encoding = encodingOf(option);
@@ -105,7 +108,6 @@ public record CopyOptions(
                         single(
                                 escape == null ? quote : escape,
                                 "COPY escape must be a single one-byte character"),
-                        freeze,
                         forceAll ? null : forceQuote,
                         forceNull,
                         forceNotNull,
@@ -141,7 +143,9 @@ public record CopyOptions(
 
     private static void refuseInBinary(Option option) {
         boolean header = option.name().equals("header");
-        if (header || option.name().equals("delimiter") || option.name().equals("null")) {
+        if ((header && (isMatch(option) || option.flag()))
+                || option.name().equals("delimiter")
+                || option.name().equals("null")) {
             throw new QuorateException(
                             header ? ErrorCode.FEATURE_NOT_SUPPORTED : ErrorCode.SYNTAX_ERROR,
                             "cannot specify "
@@ -239,8 +243,9 @@ public record CopyOptions(
     private static CharacterEncoding encodingOf(Option option) {
         CharacterEncoding encoding = CharacterEncoding.find(option.text());
         if (encoding == null) {
-            throw CharacterEncoding.unsupported(option.text()).withPosition(option.position());
+            throw invalid("argument to option \"encoding\" must be a valid encoding name")
+                    .withPosition(option.position());
         }
-        return encoding;
+        return encoding.requireSupported();
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.sql.session.copy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.Portal;
@@ -70,7 +71,8 @@ public final class CopyStatements {
             throw DdlErrors.unsupported(
                     "COPY with a file or program on the server", copy.position());
         }
-        CopyOptions options = CopyOptions.of(copy.options(), copy.from());
+        CopyOptions options =
+                CopyOptions.of(copy.options(), copy.from(), session.settings().clientEncoding());
         return copy.from()
                 ? new Portal.Outcome.CopyIn(from(copy, options, context, commands))
                 : new Portal.Outcome.CopyOut(to(copy, options, context));
@@ -146,7 +148,7 @@ public final class CopyStatements {
                 jobs,
                 context,
                 new CopyIn.Target(table, table, columns),
-                CopyOptions.of(List.of(), true),
+                CopyOptions.of(List.of(), true, CharacterEncoding.UTF8),
                 insert.planFor(context.schema()),
                 null,
                 () -> {

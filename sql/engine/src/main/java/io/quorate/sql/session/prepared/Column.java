@@ -67,7 +67,8 @@ final class Column implements ResultColumn {
     @Override
     public void writeBinary(Object value, ByteWriter out) {
         count(ValueSize.estimate(value), out);
-        TypeBinary.encode(type(), value, out, format());
+        boolean converts = !session.settings().clientEncoding().isUtf8();
+        TypeBinary.encode(type(), value, out, converts ? session.format() : format());
     }
 
     private SessionFormat format() {

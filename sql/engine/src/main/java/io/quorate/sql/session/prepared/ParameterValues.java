@@ -53,15 +53,12 @@ public final class ParameterValues {
 
     private static @Nullable Object fromText(
             SqlType type, ByteSlice value, SessionFormat format, int number) {
-        String text = value.toUtf8();
-        if (text.indexOf('\0') >= 0) {
-            throw new QuorateException(
-                            ErrorCode.CHARACTER_NOT_IN_REPERTOIRE,
-                            "invalid byte sequence for encoding \"UTF8\": 0x00")
-                    .withDetail("It is in parameter $" + number + ".");
+        String text;
+        try {
+            text = format.encoding().decode(value);
+        } catch (QuorateException invalid) {
+            throw invalid.withDetail("It is in parameter $" + number + ".");
         }
-        // Lenient decoding leaves U+FFFD in place of invalid bytes; strict decoding refuses them.
-        return TypeText.decode(
-                type, text.indexOf(0xfffd) < 0 ? text : TypeBinary.utf8(value), format);
+        return TypeText.decode(type, text, format);
     }
 }

@@ -289,11 +289,8 @@ public final class SessionSlots implements AutoCloseable {
                         Lsn.snapshotOf(feed.log().readable()),
                         feed.pastReplication(database())),
                 filters,
-                options.isBinary()
-                        ? null
-                        : session.format()
-                                .withNames(ObjectNames.NONE)
-                                .withPositions(RowPositions.NONE),
+                session.format().withNames(ObjectNames.NONE).withPositions(RowPositions.NONE),
+                options.isBinary(),
                 options.wantsMessages());
     }
 

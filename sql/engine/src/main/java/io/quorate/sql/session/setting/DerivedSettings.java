@@ -42,6 +42,7 @@ public final class DerivedSettings {
     /// The other settings that are read.
     private static final Set<String> INPUTS =
             Set.of(
+                    Settings.CLIENT_ENCODING,
                     "search_path",
                     "read_consistency",
                     "distributed_queries",
@@ -194,6 +195,7 @@ public final class DerivedSettings {
                 ObjectNames.NONE,
                 positions,
                 false,
-                require("lc_monetary").startsWith("en_US") ? '$' : ' ');
+                require("lc_monetary").startsWith("en_US") ? '$' : ' ',
+                settings.clientEncoding());
     }
 }

@@ -3,8 +3,7 @@ package io.quorate.sql.session.setting;
 import static io.quorate.sql.session.setting.ValueRule.bool;
 import static io.quorate.sql.session.setting.ValueRule.oneOf;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
 import io.quorate.sql.feed.slot.SlotStore;
@@ -289,16 +288,13 @@ final class SettingCatalog {
                 versions[0].major() * 10_000, versions[versions.length - 1].major() * 10_000);
     }
 
-    /// Only the letters and digits of the name count: asyncpg sends `'utf-8'`, quotes included.
+    /// SQL_ASCII asks for no conversion, so it counts as UTF8.
     private static String encoding(Input input) {
-        return switch (input.folded().replaceAll("[^a-z0-9]", "")) {
-            case "utf8", "unicode", "sqlascii" -> "UTF8";
-            default ->
-                    throw new QuorateException(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "client encoding \"" + input.value() + "\" is not supported")
-                            .withHint("Use UTF8.");
-        };
+        CharacterEncoding encoding = CharacterEncoding.find(input.value());
+        if (encoding == null) {
+            throw input.invalid();
+        }
+        return encoding.isUtf8() ? "UTF8" : encoding.requireSupported().name();
     }
 
     /// Accepts `debug` and `info` too, which PostgreSQL does not list.

@@ -1,10 +1,12 @@
 package io.quorate.sql.session.setting;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.SystemView.Setting;
@@ -49,6 +51,7 @@ public final class Settings {
 
     private static final String IN_HOT_STANDBY = "in_hot_standby";
 
+    static final String CLIENT_ENCODING = "client_encoding";
     static final String REPLICATION_ROLE = "session_replication_role";
     static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
     static final String TEMP_FILE_LIMIT = "temp_file_limit";
@@ -113,6 +116,7 @@ public final class Settings {
     /// See [#valuesId].
     private long valuesId;
 
+    private CharacterEncoding clientEncoding = CharacterEncoding.UTF8;
     private boolean hasSetTransactionTimeout;
     private BooleanSupplier isSuperuser = () -> false;
     private Consumer<String> roleResetGuard = _ -> {};
@@ -629,6 +633,10 @@ public final class Settings {
         choices.putAll(mark.choices());
     }
 
+    public CharacterEncoding clientEncoding() {
+        return clientEncoding;
+    }
+
     public StatementSettings forStatements() {
         if (forStatements == null) {
             forStatements = StatementSettings.of(this::require);
@@ -819,6 +827,9 @@ public final class Settings {
     private String accept(SettingDefinition definition, String value) {
         String name = definition.name();
         String accepted = definition.rule().accept(new ValueRule.Input(name, value, require(name)));
+        if (name.equals(CLIENT_ENCODING) && !accepted.equals(definition.defaultValue())) {
+            requireFeature.accept(ClusterFeature.CLIENT_ENCODINGS);
+        }
         if (definition.effect() == Effect.NONE) {
             send(new Notice("NOTICE", "01000", "\"" + name + "\" has no effect", null, null));
         }
@@ -879,6 +890,10 @@ public final class Settings {
             version++;
             valuesId = key.equals("is_superuser") ? valuesId : version;
             derivedVersion += DerivedSettings.dependOn(key) ? 1 : 0;
+            if (key.equals(CLIENT_ENCODING)) {
+                clientEncoding =
+                        Check.present(CharacterEncoding.find(value), "its rule has checked it");
+            }
             forStatements = null;
             forDelegate = null;
             reported = null;

@@ -2,6 +2,7 @@ package io.quorate.sql.session.setting;
 
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.parse.lex.BackslashStrings;
+import java.util.function.Consumer;
 
 /// Applies a session's `standard_conforming_strings` to the SQL text that it receives and shows.
 public record StringSyntax(Settings settings) {
@@ -9,12 +10,20 @@ public record StringSyntax(Settings settings) {
 
     /// Returns the text in standard syntax, and warns of each literal that relies on the setting.
     public String read(String sql) {
-        return isStandard() ? sql : BackslashStrings.toStandard(sql, this::warn);
+        return read(sql, this::warn);
     }
 
     /// Returns the text in standard syntax, for a statement whose turn has not come.
     public String readAhead(String sql) {
-        return isStandard() ? sql : BackslashStrings.toStandard(sql, _ -> {});
+        return read(sql, _ -> {});
+    }
+
+    private String read(String sql, Consumer<Character> onLiteral) {
+        String standard = isStandard() ? sql : BackslashStrings.toStandard(sql, onLiteral);
+        if (settings.clientEncoding().embedsAscii()) {
+            BackslashStrings.refuseEscapedQuotes(standard);
+        }
+        return standard;
     }
 
     /// Returns a definition as the session would have to write it.

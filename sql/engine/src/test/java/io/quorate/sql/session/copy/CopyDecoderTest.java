@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.type.SessionFormat;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyDecoderTest {
-    private static final CopyOptions TEXT = CopyOptions.of(List.of(), true);
+    private static final CopyOptions TEXT = CopyOptions.of(List.of(), true, CharacterEncoding.UTF8);
     private static final String CHARACTERS = "abé\\N\"\n\r";
 
     @ParameterizedTest
@@ -81,7 +82,11 @@ class CopyDecoderTest {
                                 row -> seconds.add(String.valueOf(row.get(1))))
                         .withLongLines(() -> longLine(2, row -> seconds.add("long " + row[1])));
         for (String piece :
-                List.of("a\t1\n" + value, "\t2\r", "\nb\t3\n" + value + "\t4", "\n" + value)) {
+                List.of(
+                        "a\t1\r\n" + value,
+                        "\t2\r",
+                        "\nb\t3\r\n" + value + "\t4",
+                        "\r\n" + value)) {
             decoder.data(ByteSlice.utf8(piece));
         }
         assertThat(seconds).containsExactly("1", "long 2", "3", "long 4");
@@ -110,7 +115,7 @@ class CopyDecoderTest {
 
     @Test
     void escapedLineEndsEndNoLine() {
-        assertThat(decode(false, List.of(ByteSlice.utf8("a\\\nb\nd\r\n"))))
+        assertThat(decode(false, List.of(ByteSlice.utf8("a\\\nb\r\nd\r\n"))))
                 .containsExactly(List.of("a\nb"), List.of("d"));
     }
 
@@ -148,7 +153,8 @@ class CopyDecoderTest {
                         List.of(
                                 new Option(
                                         "format", new Option.Value.Text(csv ? "csv" : "text"), 0)),
-                        true);
+                        true,
+                        CharacterEncoding.UTF8);
         CopyDecoder decoder =
                 new CopyDecoder(options, "t", List.of("a"), isMarkerCsvData, rows::add);
         try {

@@ -2,10 +2,10 @@ package io.quorate.sql.session.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.encoding.CharacterEncoding;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -89,7 +89,6 @@ class CopyEncoderTest {
                 false,
                 '"',
                 '\'',
-                false,
                 List.of(),
                 List.of(),
                 List.of(),

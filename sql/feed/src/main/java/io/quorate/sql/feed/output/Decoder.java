@@ -31,7 +31,7 @@ public final class Decoder {
     private final LogReader reader;
     private final WantedPublications publications;
     private final RowFilters filters;
-    private final @Nullable SessionFormat format;
+    private final Messages messages;
     private final boolean wantsMessages;
 
     private final Deque<LoggedTransaction> batch = new ArrayDeque<>();
@@ -63,18 +63,19 @@ public final class Decoder {
         }
     }
 
-    /// @param format null for binary values
+    /// @param isBinary whether values go in their binary form
     public Decoder(
             LogReader reader,
             WantedPublications publications,
             RowFilters filters,
-            @Nullable SessionFormat format,
+            SessionFormat format,
+            boolean isBinary,
             boolean wantsMessages) {
         this.wantsMessages = wantsMessages;
         this.reader = reader;
         this.publications = publications;
         this.filters = filters;
-        this.format = format;
+        messages = new Messages(format, isBinary);
         position = reader.position();
     }
 
@@ -154,7 +155,7 @@ public final class Decoder {
                     send(
                             transaction,
                             List.of(table),
-                            Messages.row('I', table, null, row, new BitSet(0), format));
+                            messages.row('I', table, null, row, new BitSet(0)));
                 }
             }
             case Entry.Delete delete -> {
@@ -164,7 +165,7 @@ public final class Decoder {
                     send(
                             transaction,
                             List.of(table),
-                            Messages.row('D', table, row, null, new BitSet(0), format));
+                            messages.row('D', table, row, null, new BitSet(0)));
                 }
             }
             case Entry.Message message -> logical(transaction, message);
@@ -187,10 +188,10 @@ public final class Decoder {
 
     private void logical(LoggedTransaction transaction, Entry.Message message) {
         if (wantsMessages && message.isTransactional()) {
-            send(transaction, List.of(), Messages.logical(message, transaction.changeLsn()));
+            send(transaction, List.of(), messages.logical(message, transaction.changeLsn()));
         } else if (wantsMessages) {
             long lsn = transaction.endLsn();
-            ready.add(new Message(lsn, 0, Messages.logical(message, lsn), true));
+            ready.add(new Message(lsn, 0, messages.logical(message, lsn), true));
         }
     }
 
@@ -214,13 +215,12 @@ public final class Decoder {
             send(
                     transaction,
                     List.of(table),
-                    Messages.row(
+                    messages.row(
                             kind,
                             table,
                             passed ? oldRow : null,
                             passes ? newRow : null,
-                            kind == 'U' ? update.kept() : new BitSet(0),
-                            format));
+                            kind == 'U' ? update.kept() : new BitSet(0)));
         }
     }
 
@@ -271,7 +271,9 @@ public final class Decoder {
                     new Output(
                             layout,
                             routes,
-                            routes.isEmpty() ? null : new OutputTable(layout, routes, filters));
+                            routes.isEmpty()
+                                    ? null
+                                    : new OutputTable(layout, routes, filters, messages));
             known.put(ByteSlice.wrap(encoded.toByteArray()), output);
         }
         return output.table();

@@ -3,6 +3,7 @@ package io.quorate.sql.feed.output;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.PiecedBytes;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.feed.log.Entry;
 import io.quorate.sql.feed.log.Layout;
@@ -21,7 +22,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The messages of PostgreSQL's logical replication protocol.
 final class Messages {
-    private Messages() {}
+    private final SessionFormat format;
+    private final boolean isBinary;
+
+    /// @param format has the consumer's encoding
+    /// @param isBinary whether values go in their binary form
+    Messages(SessionFormat format, boolean isBinary) {
+        this.format = isBinary ? SessionFormat.DEFAULT.withEncoding(format.encoding()) : format;
+        this.isBinary = isBinary;
+    }
 
     static PiecedBytes begin(LoggedTransaction transaction) {
         ByteWriter out = start('B');
@@ -40,7 +49,7 @@ final class Messages {
         return new PiecedBytes(out);
     }
 
-    static ByteSlice type(int oid, Layout.TypeName name) {
+    ByteSlice type(int oid, Layout.TypeName name) {
         ByteWriter out = start('Y');
         out.putInt(oid);
         string(name.schema().equals(Schema.PG_CATALOG) ? "" : name.schema(), out);
@@ -48,7 +57,7 @@ final class Messages {
         return out.intoSlice();
     }
 
-    static ByteSlice relation(Layout.Table table, List<Layout.Column> columns) {
+    ByteSlice relation(Layout.Table table, List<Layout.Column> columns) {
         ByteWriter out = start('R');
         out.putInt((int) table.oid());
         string(table.schema(), out);
@@ -67,33 +76,30 @@ final class Messages {
     /// Insert, Update or Delete.
     ///
     /// @param unchanged the positions in `newRow` whose values are not sent
-    /// @param format null for binary values
-    static PiecedBytes row(
+    PiecedBytes row(
             char kind,
             OutputTable table,
             @Nullable List<@Nullable ByteSlice> oldRow,
             @Nullable List<@Nullable ByteSlice> newRow,
-            BitSet unchanged,
-            @Nullable SessionFormat format) {
+            BitSet unchanged) {
         ByteWriter out = start(kind);
         PiecedBytes message = new PiecedBytes(out);
         out.putInt((int) table.oid());
         if (oldRow != null) {
             out.putByte(table.hasFullIdentity() ? 'O' : 'K');
-            tuple(table.columns(), oldRow, new BitSet(0), format, message);
+            tuple(table.columns(), oldRow, new BitSet(0), message);
         }
         if (newRow != null) {
             out.putByte('N');
-            tuple(table.columns(), newRow, unchanged, format, message);
+            tuple(table.columns(), newRow, unchanged, message);
         }
         return message;
     }
 
-    private static void tuple(
+    private void tuple(
             List<Layout.Column> columns,
             List<@Nullable ByteSlice> row,
             BitSet unchanged,
-            @Nullable SessionFormat format,
             PiecedBytes message) {
         ByteWriter out = message.buffer();
         out.putShort(columns.size());
@@ -105,8 +111,8 @@ final class Messages {
             } else if (value == null) {
                 out.putByte('n');
             } else {
-                out.putByte(type != null && format == null ? 'b' : 't');
-                field(value.length(), sink -> print(type, value, format, sink), message);
+                out.putByte(type != null && isBinary ? 'b' : 't');
+                field(value.length(), sink -> print(type, value, sink), message);
             }
         }
     }
@@ -124,20 +130,20 @@ final class Messages {
         }
     }
 
-    private static void print(
-            @Nullable SqlType type,
-            ByteSlice logged,
-            @Nullable SessionFormat format,
-            Consumer<ByteSlice> sink) {
-        if (type == null
-                || (format == null ? TextPieces.isPlain(type) : TextPieces.isStoredAsText(type))) {
+    private void print(@Nullable SqlType type, ByteSlice logged, Consumer<ByteSlice> sink) {
+        CharacterEncoding encoding = format.encoding();
+        Consumer<ByteSlice> textSink =
+                encoding.isUtf8() ? sink : piece -> sink.accept(encoding.encode(piece.toUtf8()));
+        if (type == null || TextPieces.isStoredAsText(type)) {
+            textSink.accept(logged);
+        } else if (!isBinary) {
+            TextPieces.print(type, ValueEncoding.decode(type, logged), format, textSink);
+        } else if (TextPieces.isPlain(type)) {
             sink.accept(logged);
-        } else if (format == null) {
-            ByteWriter binary = new ByteWriter();
-            TypeBinary.encode(type, ValueEncoding.decode(type, logged), binary);
-            sink.accept(binary.intoSlice());
         } else {
-            TextPieces.print(type, ValueEncoding.decode(type, logged), format, sink);
+            ByteWriter binary = new ByteWriter();
+            TypeBinary.encode(type, ValueEncoding.decode(type, logged), binary, format);
+            sink.accept(binary.intoSlice());
         }
     }
 
@@ -149,7 +155,7 @@ final class Messages {
         return new PiecedBytes(out);
     }
 
-    static PiecedBytes logical(Entry.Message message, long lsn) {
+    PiecedBytes logical(Entry.Message message, long lsn) {
         ByteWriter out = start('M');
         out.putBoolean(message.isTransactional());
         out.putLong(lsn);
@@ -165,8 +171,8 @@ final class Messages {
         return out;
     }
 
-    private static void string(String text, ByteWriter out) {
-        out.putRaw(ByteSlice.utf8(text));
+    private void string(String text, ByteWriter out) {
+        format.encoding().write(text, out);
         out.putByte(0);
     }
 }

@@ -26,7 +26,7 @@ final class OutputTable {
     private record Filter(int actions, Predicate<List<@Nullable ByteSlice>> passes) {}
 
     /// @param routes not empty
-    OutputTable(Layout layout, List<Layout.Route> routes, RowFilters compiler) {
+    OutputTable(Layout layout, List<Layout.Route> routes, RowFilters compiler, Messages messages) {
         this.routes = routes;
         Layout.Route top = Collections.max(routes, Comparator.comparingInt(Layout.Route::level));
         table = layout.tables().get(top.target());
@@ -51,10 +51,10 @@ final class OutputTable {
         for (Layout.Column column : columns) {
             Layout.TypeName name = column.typeName();
             if (name != null) {
-                description.add(Messages.type(column.typeOid(), name));
+                description.add(messages.type(column.typeOid(), name));
             }
         }
-        description.add(Messages.relation(table, columns));
+        description.add(messages.relation(table, columns));
     }
 
     private List<Layout.Column> columnsOf(Layout.Route route) {

@@ -1,12 +1,12 @@
 package io.quorate.sql.function.crypto;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.encoding.CharacterEncoding;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

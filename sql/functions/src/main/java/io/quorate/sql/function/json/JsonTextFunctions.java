@@ -6,6 +6,7 @@ import static io.quorate.sql.function.registry.Args.textAt;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
@@ -16,7 +17,6 @@ import io.quorate.sql.json.JsonPredicate;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
-import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -196,7 +196,7 @@ public final class JsonTextFunctions {
         Object value = Check.present(arguments[0], "the function is strict");
         String text =
                 value instanceof ByteSlice bytes
-                        ? TypeBinary.utf8(bytes)
+                        ? CharacterEncoding.UTF8.decode(bytes)
                         : TypeText.encode(type, value, SessionFormat.DEFAULT);
         return JsonPredicate.test(text, Args.textAt(arguments, 1), Args.booleanAt(arguments, 2));
     }

@@ -93,7 +93,7 @@ public final class SystemFunctions {
                 });
         registry.function("pg_listening_channels", (c, a) -> c.listeningChannels().iterator());
         WalFunctions.register(registry);
-        registry.function("pg_client_encoding", (c, a) -> "UTF8");
+        registry.function("pg_client_encoding", (c, a) -> c.setting("client_encoding"));
         registry.function("getdatabaseencoding", (c, a) -> "UTF8");
     }
 

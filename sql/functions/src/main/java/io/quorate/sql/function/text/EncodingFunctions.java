@@ -5,14 +5,12 @@ import static io.quorate.sql.function.registry.Args.longAt;
 import static io.quorate.sql.function.registry.Args.textAt;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
-import io.quorate.sql.type.encoding.CharacterEncoding;
 
 /// Conversion between character encodings, and their names.
 final class EncodingFunctions {
-    private static final long UTF8_BYTES_MAX = 4;
-
     private EncodingFunctions() {}
 
     static void register(Registry registry) {
@@ -43,9 +41,7 @@ final class EncodingFunctions {
                 "pg_encoding_max_length",
                 (c, a) -> {
                     CharacterEncoding encoding = CharacterEncoding.find(longAt(a, 0));
-                    return encoding == null
-                            ? null
-                            : (Long) (encoding == CharacterEncoding.UTF8 ? UTF8_BYTES_MAX : 1);
+                    return encoding == null ? null : Long.valueOf(encoding.characterBytesMax());
                 });
     }
 
@@ -59,11 +55,9 @@ final class EncodingFunctions {
     private static CharacterEncoding named(String name, String side) {
         CharacterEncoding encoding = CharacterEncoding.find(name);
         if (encoding == null) {
-            throw CharacterEncoding.isUnsupported(name)
-                    ? CharacterEncoding.unsupported(name)
-                    : FunctionErrors.invalidParameter(
-                            "invalid " + side + " encoding name \"" + name + "\"");
+            throw FunctionErrors.invalidParameter(
+                    "invalid " + side + " encoding name \"" + name + "\"");
         }
-        return encoding;
+        return encoding.requireSupported();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.sql.parse.lex;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,30 @@ public final class BackslashStrings {
                                 literal.startsWith("$")
                                         ? literal
                                         : prefixAt(sql, start) + literal.replace("\\", "\\\\")));
+    }
+
+    /// Throws 22P06 if standard text has `\'` in an escape string. In an encoding whose characters
+    /// may end in the byte of a backslash, a client that escapes so is open to SQL injection.
+    public static void refuseEscapedQuotes(String sql) {
+        if (!sql.contains("\\'")) {
+            return;
+        }
+        Lexer lexer = new Lexer(sql, false);
+        for (int end = 0; end < sql.length(); ) {
+            Token token = nextOrNull(lexer);
+            if (token == null) {
+                return;
+            }
+            end = token.end();
+            String text = sql.substring(lexer.tokenStart(), end);
+            if (text.regionMatches(true, 0, "E'", 0, 2)
+                    && text.replace("\\\\", "").contains("\\'")) {
+                throw new QuorateException(
+                                ErrorCode.NONSTANDARD_USE_OF_ESCAPE_CHARACTER,
+                                "unsafe use of \\' in a string literal")
+                        .withHint("Write a quote as '' in this client encoding.");
+            }
+        }
     }
 
     private static String bodyForBothModes(String quoted) {

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ public final class RowTextReader {
             decodeBytea(type, true);
             value = takeParts();
         } else {
-            value = parse(type, TypeBinary.utf8(takeParts()));
+            value = parse(type, CharacterEncoding.UTF8.decode(takeParts()));
         }
         size.hold(value);
         return value;
@@ -83,7 +84,7 @@ public final class RowTextReader {
             undecoded = undecoded.slice(isHex ? HEX_PREFIX.length() : 0);
         }
         int length = isLast ? undecoded.length() : ByteaText.parsableLength(undecoded, isHex);
-        String text = TypeBinary.utf8(undecoded.slice(0, length));
+        String text = CharacterEncoding.UTF8.decode(undecoded.slice(0, length));
         undecoded = undecoded.slice(length);
         addPart(type, isHex ? ByteaText.parseHex(text, 0) : ByteaText.parseEscaped(text));
     }

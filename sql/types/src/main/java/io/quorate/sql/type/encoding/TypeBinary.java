@@ -28,9 +28,6 @@ import io.quorate.sql.type.numeric.Numeric;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
 import io.quorate.sql.type.value.ValueForms;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -48,7 +45,7 @@ public final class TypeBinary {
         encode(type, value, writer, SessionFormat.DEFAULT);
     }
 
-    /// @param format knows the labels of enums
+    /// @param format knows the labels of enums, and the encoding of text
     public static void encode(SqlType type, Object value, ByteWriter writer, SessionFormat format) {
         switch (type.kind()) {
             case BOOL -> writer.putBoolean((Boolean) value);
@@ -60,16 +57,18 @@ public final class TypeBinary {
             case FLOAT8 -> writer.putLong(Double.doubleToLongBits((Double) value));
             case NUMERIC -> NumericBinary.encode((Numeric) value, writer);
             case TEXT, VARCHAR, BPCHAR, CITEXT, NAME, UNKNOWN, VOID, JSON ->
-                    writer.putUtf8((String) value);
+                    format.encoding().write((String) value, writer);
             case CHAR ->
                     writer.putByte(((String) value).isEmpty() ? 0 : ((String) value).charAt(0));
             case JSONPATH -> {
                 writer.putByte(JSONB_VERSION);
-                writer.putUtf8(value.toString());
+                format.encoding().write(value.toString(), writer);
             }
             case JSONB -> {
                 writer.putByte(JSONB_VERSION);
+                int start = writer.length();
                 JsonFormat.write((Json) value, writer);
+                format.encoding().convertTail(writer, start);
             }
             case BYTEA -> writer.putRaw((ByteSlice) value);
             case INTERVAL -> {
@@ -92,14 +91,14 @@ public final class TypeBinary {
             case RANGE -> RangeBytes.send((Range) value, writer, format);
             case MULTIRANGE -> RangeBytes.send((Multirange) value, writer, format);
             case RECORD -> encodeRecord((List<?>) value, writer, format);
-            case ENUM -> writer.putRaw(ByteSlice.utf8(TypeText.encode(type, value, format)));
+            case ENUM -> format.encoding().write(TypeText.encode(type, value, format), writer);
             case PSEUDO -> throw noForm(type);
         }
     }
 
     /// 22P03 where the bytes do not form a value.
     ///
-    /// @param format knows the labels of enums
+    /// @param format knows the labels of enums, and the encoding of text
     public static Object decode(SqlType type, ByteSlice bytes, SessionFormat format) {
         ByteReader reader = new ByteReader(bytes);
         try {
@@ -130,18 +129,15 @@ public final class TypeBinary {
             case FLOAT4 -> Float.intBitsToFloat(reader.getInt());
             case FLOAT8 -> Double.longBitsToDouble(reader.getLong());
             case NUMERIC -> NumericBinary.decode(reader);
-            case TEXT, VARCHAR, BPCHAR, CITEXT, UNKNOWN, VOID ->
-                    utf8(reader.getRaw(reader.remaining()));
-            case NAME -> StringTypes.fitName(utf8(reader.getRaw(reader.remaining())));
+            case TEXT, VARCHAR, BPCHAR, CITEXT, UNKNOWN, VOID -> text(reader, format);
+            case NAME -> StringTypes.fitName(text(reader, format));
             case CHAR -> {
                 int code = reader.getByte();
                 yield code == 0 ? "" : Character.toString(code);
             }
-            case JSON ->
-                    TypeText.decode(
-                            type, utf8(reader.getRaw(reader.remaining())), SessionFormat.DEFAULT);
-            case JSONB -> JsonValues.parse(versioned(reader, "jsonb"));
-            case JSONPATH -> JsonPath.parse(versioned(reader, "jsonpath"));
+            case JSON -> TypeText.decode(type, text(reader, format), SessionFormat.DEFAULT);
+            case JSONB -> JsonValues.parse(versioned(reader, "jsonb", format));
+            case JSONPATH -> JsonPath.parse(versioned(reader, "jsonpath", format));
             case BYTEA -> reader.getRaw(reader.remaining());
             case INTERVAL -> {
                 long micros = reader.getLong();
@@ -166,46 +162,22 @@ public final class TypeBinary {
                     !type.hasKnownFields()
                             ? readRecord(reader, format)
                             : readComposite(type, reader, format);
-            case ENUM -> TypeText.decode(type, utf8(reader.getRaw(reader.remaining())), format);
+            case ENUM -> TypeText.decode(type, text(reader, format), format);
             case PSEUDO -> throw noForm(type);
         };
     }
 
-    /// 22021 for what is no UTF-8, or holds a zero byte, which no text may.
-    public static String utf8(ByteSlice bytes) {
-        // Lenient decoding is much faster, and leaves U+FFFD in place of invalid bytes.
-        String text = bytes.toUtf8();
-        return text.indexOf(0xfffd) < 0 && text.indexOf(0) < 0 ? text : strictUtf8(bytes);
+    private static String text(ByteReader reader, SessionFormat format) {
+        return format.encoding().decode(reader.getRaw(reader.remaining()));
     }
 
-    private static String strictUtf8(ByteSlice bytes) {
-        try {
-            String text =
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(bytes.toByteArray()))
-                            .toString();
-            if (text.indexOf(0) < 0) {
-                return text;
-            }
-        } catch (CharacterCodingException invalid) {
-            throw new QuorateException(
-                    ErrorCode.CHARACTER_NOT_IN_REPERTOIRE,
-                    "invalid byte sequence for encoding \"UTF8\"",
-                    invalid);
-        }
-        throw new QuorateException(
-                ErrorCode.CHARACTER_NOT_IN_REPERTOIRE,
-                "invalid byte sequence for encoding \"UTF8\": 0x00");
-    }
-
-    private static String versioned(ByteReader reader, String type) {
+    private static String versioned(ByteReader reader, String type, SessionFormat format) {
         int version = reader.getByte();
         if (version != JSONB_VERSION) {
             throw new QuorateException(
                     ErrorCode.INTERNAL_ERROR, "unsupported " + type + " version number " + version);
         }
-        return utf8(reader.getRaw(reader.remaining()));
+        return text(reader, format);
     }
 
     private static long checkDate(long days) {

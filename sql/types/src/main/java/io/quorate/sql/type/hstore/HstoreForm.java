@@ -5,6 +5,8 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.ValueForm;
@@ -28,26 +30,36 @@ public final class HstoreForm extends ValueForm<Hstore> {
 
     @Override
     public void write(Hstore value, ByteWriter out) {
+        send(value, out, SessionFormat.DEFAULT);
+    }
+
+    @Override
+    public void send(Hstore value, ByteWriter out, SessionFormat session) {
         out.putInt(value.pairs().size());
         for (Hstore.Pair pair : value.pairs()) {
-            putText(pair.key(), out);
-            putText(pair.value(), out);
+            putText(pair.key(), out, session.encoding());
+            putText(pair.value(), out, session.encoding());
         }
     }
 
     @Override
     public Hstore read(ByteReader in) {
+        return receive(in, SessionFormat.DEFAULT);
+    }
+
+    @Override
+    public Hstore receive(ByteReader in, SessionFormat session) {
         int count = in.getInt();
         if (count < 0) {
             throw TypeErrors.invalidBinary("invalid number of pairs in external \"hstore\" value");
         }
         Hstore.Builder pairs = new Hstore.Builder();
         for (int i = 0; i < count; i++) {
-            String key = getText(in);
+            String key = getText(in, session.encoding());
             if (key == null) {
                 throw nullKey();
             }
-            pairs.add(key, getText(in));
+            pairs.add(key, getText(in, session.encoding()));
         }
         return pairs.build();
     }
@@ -115,30 +127,18 @@ public final class HstoreForm extends ValueForm<Hstore> {
         return parts;
     }
 
-    private static void putText(@Nullable String text, ByteWriter out) {
+    private static void putText(@Nullable String text, ByteWriter out, CharacterEncoding encoding) {
         if (text == null) {
             out.putInt(NULL_LENGTH);
         } else {
-            ByteSlice bytes = ByteSlice.utf8(text);
+            ByteSlice bytes = encoding.encode(text);
             out.putInt(bytes.length());
             out.putRaw(bytes);
         }
     }
 
-    private static @Nullable String getText(ByteReader in) {
+    private static @Nullable String getText(ByteReader in, CharacterEncoding encoding) {
         int length = in.getInt();
-        if (length < 0) {
-            return null;
-        }
-        ByteSlice bytes = in.getRaw(length);
-        String text = bytes.toUtf8();
-        // Decoding replaces invalid bytes with U+FFFD.
-        if (text.indexOf(0) >= 0
-                || (text.indexOf(0xfffd) >= 0 && !ByteSlice.utf8(text).equals(bytes))) {
-            throw new QuorateException(
-                    ErrorCode.CHARACTER_NOT_IN_REPERTOIRE,
-                    "invalid byte sequence for encoding \"UTF8\"");
-        }
-        return text;
+        return length < 0 ? null : encoding.decode(in.getRaw(length));
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.sql.type.ltree;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.ValueForm;
@@ -33,17 +34,27 @@ public final class LtreeForm<V> extends ValueForm<V> {
 
     @Override
     public void write(V value, ByteWriter out) {
+        send(value, out, SessionFormat.DEFAULT);
+    }
+
+    @Override
+    public void send(V value, ByteWriter out, SessionFormat session) {
         out.putByte(VERSION);
-        out.putRaw(ByteSlice.utf8(format(value)));
+        session.encoding().write(format(value), out);
     }
 
     @Override
     public V read(ByteReader in) {
+        return receive(in, SessionFormat.DEFAULT);
+    }
+
+    @Override
+    public V receive(ByteReader in, SessionFormat session) {
         int version = in.getByte();
         if (version != VERSION) {
             throw TypeErrors.invalidBinary("unsupported ltree version number " + version);
         }
-        return parse(in.getRaw(in.remaining()).toUtf8());
+        return parse(session.encoding().decode(in.getRaw(in.remaining())));
     }
 
     @Override

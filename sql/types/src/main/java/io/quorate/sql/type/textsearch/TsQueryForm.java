@@ -2,6 +2,8 @@ package io.quorate.sql.type.textsearch;
 
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.text.CharacterEncoding;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.ValueForm;
 import io.quorate.sql.type.textsearch.TsQuery.Binary;
@@ -41,6 +43,11 @@ public final class TsQueryForm extends ValueForm<TsQuery> {
 
     @Override
     public void write(TsQuery value, ByteWriter out) {
+        send(value, out, SessionFormat.DEFAULT);
+    }
+
+    @Override
+    public void send(TsQuery value, ByteWriter out, SessionFormat session) {
         out.putInt(value.postfix().size());
         for (Node node : value.postfix().reversed()) {
             out.putByte(node instanceof Term ? TERM : OPERATOR);
@@ -48,7 +55,7 @@ public final class TsQueryForm extends ValueForm<TsQuery> {
                 case Term term -> {
                     out.putByte(term.weights());
                     out.putBoolean(term.prefix());
-                    LexemeBytes.write(term.lexeme(), out);
+                    LexemeBytes.write(term.lexeme(), out, session.encoding());
                 }
                 case Not _ -> out.putByte(NOT);
                 case Binary binary when binary.operator() == Operator.PHRASE -> {
@@ -62,13 +69,18 @@ public final class TsQueryForm extends ValueForm<TsQuery> {
 
     @Override
     public TsQuery read(ByteReader in) {
+        return receive(in, SessionFormat.DEFAULT);
+    }
+
+    @Override
+    public TsQuery receive(ByteReader in, SessionFormat session) {
         int size = in.getInt();
         if (size < 0 || size > in.remaining()) {
             throw TypeErrors.invalidBinary("invalid size of tsquery");
         }
         List<Node> nodes = new ArrayList<>();
         while (nodes.size() < size) {
-            nodes.add(readNode(in));
+            nodes.add(readNode(in, session.encoding()));
             TsQuery.checkNodes(nodes.size());
         }
         Deque<Node> operands = new ArrayDeque<>();
@@ -90,7 +102,7 @@ public final class TsQueryForm extends ValueForm<TsQuery> {
         return TsQuery.of(operands.peek());
     }
 
-    private static Node readNode(ByteReader in) {
+    private static Node readNode(ByteReader in, CharacterEncoding encoding) {
         int kind = in.getByte();
         if (kind == TERM) {
             int weights = in.getByte();
@@ -98,7 +110,7 @@ public final class TsQueryForm extends ValueForm<TsQuery> {
             if (weights > ALL_WEIGHTS) {
                 throw TypeErrors.invalidBinary("invalid tsquery: invalid weight bitmap");
             }
-            return new Term(LexemeBytes.readText(in), weights, prefix);
+            return new Term(LexemeBytes.readText(in, encoding), weights, prefix);
         }
         if (kind != OPERATOR) {
             throw TypeErrors.invalidBinary("unrecognized tsquery node type: " + kind);

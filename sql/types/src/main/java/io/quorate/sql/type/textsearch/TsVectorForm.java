@@ -3,6 +3,7 @@ package io.quorate.sql.type.textsearch;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.ValueForm;
 
@@ -26,16 +27,37 @@ public final class TsVectorForm extends ValueForm<TsVector> {
         value.writeEntries(out);
     }
 
-    /// A client may send the lexemes in any order.
+    @Override
+    public void send(TsVector value, ByteWriter out, SessionFormat session) {
+        if (session.encoding().isUtf8()) {
+            write(value, out);
+            return;
+        }
+        out.putInt(value.size());
+        for (int i = 0; i < value.size(); i++) {
+            LexemeBytes.write(value.lexemeBytes(i), out, session.encoding());
+            out.putShort(value.positionCount(i));
+            for (int n = 0; n < value.positionCount(i); n++) {
+                out.putShort(value.packedPosition(i, n));
+            }
+        }
+    }
+
     @Override
     public TsVector read(ByteReader in) {
+        return receive(in, SessionFormat.DEFAULT);
+    }
+
+    /// A client may send the lexemes in any order.
+    @Override
+    public TsVector receive(ByteReader in, SessionFormat session) {
         int size = in.getInt();
         if (size < 0 || size > in.remaining()) {
             throw TypeErrors.invalidBinary("invalid size of tsvector");
         }
         TsVectorBuilder builder = new TsVectorBuilder();
         for (int i = 0; i < size; i++) {
-            String lexeme = LexemeBytes.readText(in);
+            String lexeme = LexemeBytes.readText(in, session.encoding());
             builder.add(lexeme);
             int count = in.getShort();
             if (count > Positions.COUNT_MAX) {

@@ -5,6 +5,8 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.text.CharacterEncoding;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.ValueForm;
 import java.util.regex.Matcher;
 
@@ -41,16 +43,23 @@ final class XmlForm extends ValueForm<String> {
         out.putUtf8(value);
     }
 
+    /// The binary form would have to declare another encoding than UTF-8.
+    @Override
+    public void send(String value, ByteWriter out, SessionFormat session) {
+        if (!session.encoding().isUtf8() && !ByteSlice.utf8(value).isAscii()) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "xml in binary form cannot be sent in encoding \""
+                                    + session.encoding()
+                                    + "\"")
+                    .withHint("Ask for the text form, or set client_encoding to UTF8.");
+        }
+        write(value, out);
+    }
+
     @Override
     public String read(ByteReader in) {
-        ByteSlice bytes = in.getRaw(in.remaining());
-        String text = bytes.toUtf8();
-        if (text.indexOf(0xfffd) >= 0 && !ByteSlice.utf8(text).equals(bytes)) {
-            throw new QuorateException(
-                    ErrorCode.CHARACTER_NOT_IN_REPERTOIRE,
-                    "invalid byte sequence for encoding \"UTF8\"");
-        }
-        return parse(text);
+        return parse(CharacterEncoding.UTF8.decode(in.getRaw(in.remaining())));
     }
 
     @Override
