@@ -1,4 +1,4 @@
-/// What the JDBC clients of the command line share.
+/// What the programs of the command line share.
 @NullMarked
 package io.quorate.tools;
 

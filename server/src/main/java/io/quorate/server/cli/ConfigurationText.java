@@ -1,10 +1,7 @@
 package io.quorate.server.cli;
 
+import io.quorate.tools.SavedText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,40 +37,12 @@ final class ConfigurationText {
     }
 
     private static String decode(Path file, byte[] bytes) {
-        Charset charset = charsetOf(bytes);
-        ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
-            String text = charset.newDecoder().decode(in).toString();
-            return text.startsWith("\ufeff") ? text.substring(1) : text;
-        } catch (CharacterCodingException malformed) {
-            long line =
-                    1
-                            + new String(bytes, 0, in.position(), charset)
-                                    .chars()
-                                    .filter(c -> c == '\n')
-                                    .count();
+            return SavedText.decode(bytes);
+        } catch (SavedText.Malformed malformed) {
             throw new IllegalArgumentException(
-                    file
-                            + ":"
-                            + line
-                            + ": this is not "
-                            + charset
-                            + " text; save the file as UTF-8",
-                    malformed);
+                    file + ":" + malformed.line() + ": " + malformed.getMessage(), malformed);
         }
-    }
-
-    /// As YAML 1.2, section 5.2: by the byte order mark, or else by the zero byte of an ASCII character.
-    private static Charset charsetOf(byte[] bytes) {
-        if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        if (bytes[0] == 0 || (bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return bytes[1] == 0 || (bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe)
-                ? StandardCharsets.UTF_16LE
-                : StandardCharsets.UTF_8;
     }
 
     private static String withPlainBlanks(String line) {

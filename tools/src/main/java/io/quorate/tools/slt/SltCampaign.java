@@ -1,9 +1,10 @@
 package io.quorate.tools.slt;
 
 import io.quorate.tools.CommandSessions;
+import io.quorate.tools.SavedText;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.Reader;
+import java.nio.file.FileSystemException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -19,8 +20,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs files over several connections at once. Each connection works in a schema of its own, which is
-/// made anew, so that files that create the same tables do not meet.
+/// Runs files over several connections at once. Each file has a session and a schema of its own,
+/// so that no table, setting or open transaction reaches another file.
 final class SltCampaign {
     private final String url;
     private final int failuresKept;
@@ -85,20 +86,50 @@ final class SltCampaign {
     private void work(String schema) throws IOException, SQLException {
         try (Connection connection = CommandSessions.open(url, new Properties());
                 Statement statement = connection.createStatement()) {
-            statement.execute("CREATE SCHEMA " + schema);
-            statement.execute("SET search_path = " + schema);
-            SltRunner runner = new SltRunner(connection, failuresKept, splitSeed);
             for (SltSource.Script script = open.poll(); script != null; script = open.poll()) {
-                long start = System.nanoTime();
-                SltReport report;
-                try (Reader source = script.open()) {
-                    report = runner.run(script.name(), source);
+                statement.execute("CREATE SCHEMA " + schema);
+                SltResult result = run(script, schema);
+                // If the server is gone, this ends the run before the journal takes the file for
+                // done.
+                try {
+                    statement.execute("DROP SCHEMA IF EXISTS " + schema + " CASCADE");
+                } catch (SQLException error) {
+                    throw new SQLException(
+                            "after " + script.name() + ": " + error.getMessage(),
+                            error.getSQLState(),
+                            error);
                 }
-                long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-                report(script, new SltResult(report, millis));
+                report(script, result);
             }
-            statement.execute("DROP SCHEMA " + schema + " CASCADE");
         }
+    }
+
+    private SltResult run(SltSource.Script script, String schema) throws SQLException {
+        String text;
+        try {
+            text = script.read();
+        } catch (SavedText.Malformed malformed) {
+            return unreadable(script, malformed.line(), malformed.getMessage());
+        } catch (FileSystemException error) {
+            return unreadable(
+                    script, 0, "the file cannot be opened; check its permissions and links");
+        } catch (IOException error) {
+            return unreadable(script, 0, error.getMessage());
+        }
+        try (Connection connection = CommandSessions.open(url, new Properties());
+                Statement statement = connection.createStatement()) {
+            statement.execute("SET search_path = " + schema);
+            long start = System.nanoTime();
+            SltReport report =
+                    new SltRunner(connection, failuresKept, splitSeed).run(script.name(), text);
+            return new SltResult(report, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+        }
+    }
+
+    private static SltResult unreadable(
+            SltSource.Script script, int line, @Nullable String reason) {
+        SltReport.Failure fault = new SltReport.Failure(line, "", String.valueOf(reason));
+        return new SltResult(SltReport.ofBadFile(script.name(), List.of(fault)), 0);
     }
 
     private synchronized void report(SltSource.Script script, SltResult result) throws IOException {

@@ -75,7 +75,7 @@ public final class SltCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    /// 0 if every record passed, 1 if one failed.
+    /// 0 if every record passed, 1 if one failed or none ran.
     @Override
     public Integer call() throws IOException, SQLException, InterruptedException {
         if (connections < 1 || step < 1) {

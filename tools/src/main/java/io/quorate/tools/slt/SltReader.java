@@ -1,151 +1,268 @@
 package io.quorate.tools.slt;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.Reader;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads records one by one. A record is a few lines up to a blank one; `skipif` and `onlyif` lines
-/// before it say for which engines it is; `#` starts a remark.
-public final class SltReader {
+/// Reads the records of a file. A record is a few lines up to a blank one; `skipif` and `onlyif`
+/// lines before it say for which engines it is; `#` starts a remark.
+final class SltReader {
+    /// The names of the engine whose records apply.
+    private static final Set<String> ENGINE = Set.of("postgresql", "postgres");
+
     /// Why many records of the SQLite corpus are kept from PostgreSQL, which has taken them since 8.4.
     private static final String OBSOLETE = "requires AS when renaming output columns";
 
-    private final BufferedReader lines;
-    private final String engine;
+    private static final String RULE = "----";
+    private static final String TYPE_LETTERS = "[BDFIOPRT?]+";
+    private static final Pattern TYPES = Pattern.compile(TYPE_LETTERS);
+    private static final Pattern BLANKS = Pattern.compile("\\s+");
+
+    /// The first line of a record, as it is found in SQL when the blank line before it is missing.
+    private static final Pattern RECORD_START =
+            Pattern.compile(
+                    "\\s*(statement\\s+(?i:ok|error|count|maybe|notice)|query\\s+(error|"
+                            + TYPE_LETTERS
+                            + "))(\\s.*)?");
+
+    private final List<String> lines;
+    private final List<SltRecord> records = new ArrayList<>();
+    private final List<SltReport.Failure> faults = new ArrayList<>();
+
+    /// How many lines have been read, and so the number of the last one.
     private int line;
+
     private long skipped;
-    private boolean halted;
+    private boolean applies = true;
+    private SltRecord.@Nullable Sort defaultSort;
 
-    /// Reads for the engine of this name, such as `postgresql`.
-    public SltReader(Reader source, String engine) {
-        this.lines = new BufferedReader(source);
-        this.engine = engine;
-    }
-
-    /// The next record for this engine; null at the end of the file or behind `halt`.
+    /// What a file holds, up to `halt`.
     ///
-    /// @throws IllegalArgumentException where the file is not of this format
-    public @Nullable SltRecord next() throws IOException {
-        boolean applies = true;
-        while (!halted) {
-            String text = readLine();
-            if (text == null) {
-                return null;
-            }
-            String[] words = words(text);
-            switch (words[0]) {
-                case "" -> {}
-                case "skipif" ->
-                        applies &= !word(words, 1).equals(engine) || text.contains(OBSOLETE);
-                case "onlyif" -> applies &= word(words, 1).equals(engine);
-                case "halt" -> {
-                    halted = applies;
-                    applies = true;
-                }
-                case "hash-threshold" -> applies = true;
-                case "statement" -> {
-                    SltRecord record = statement(words);
-                    if (applies) {
-                        return record;
-                    }
-                    skipped++;
-                    applies = true;
-                }
-                case "query" -> {
-                    SltRecord record = query(words);
-                    if (applies) {
-                        return record;
-                    }
-                    skipped++;
-                    applies = true;
-                }
-                default -> throw malformed("unknown record \"" + words[0] + "\"");
-            }
+    /// @param skipped how many records are for other engines
+    /// @param faults the places that are not of this format
+    record Contents(List<SltRecord> records, long skipped, List<SltReport.Failure> faults) {}
+
+    /// The last line that was read is not of this format.
+    private static final class Fault extends Exception {
+        Fault(String reason) {
+            super(reason, null, false, false);
         }
-        return null;
     }
 
-    /// How many records so far were for other engines.
-    public long skipped() {
-        return skipped;
+    /// The lines of a record after its first.
+    ///
+    /// @param below those after the rule; null without a rule
+    private record Body(String sql, @Nullable List<String> below) {}
+
+    private SltReader(String text) {
+        lines = text.lines().map(String::stripTrailing).toList();
     }
 
-    private SltRecord statement(String[] words) throws IOException {
-        int start = line;
-        boolean succeeds =
-                switch (word(words, 1)) {
-                    case "ok" -> true;
-                    case "error" -> false;
-                    default -> throw malformed("a statement is ok or error");
-                };
-        return new SltRecord.Statement(succeeds, String.join("\n", block(false)), start);
+    static Contents read(String text) {
+        SltReader reader = new SltReader(text);
+        reader.readAll();
+        reader.findUncheckedQueries();
+        return new Contents(reader.records, reader.skipped, reader.faults);
     }
 
-    private SltRecord query(String[] words) throws IOException {
-        int start = line;
-        String types = word(words, 1);
-        if (!types.matches("[IRT]+")) {
-            throw malformed("the types of a query are I, R and T");
-        }
-        SltRecord.Sort sort =
-                switch (words.length > 2 ? words[2] : "nosort") {
-                    case "nosort" -> SltRecord.Sort.NOSORT;
-                    case "rowsort" -> SltRecord.Sort.ROWSORT;
-                    case "valuesort" -> SltRecord.Sort.VALUESORT;
-                    default -> throw malformed("unknown order \"" + words[2] + "\"");
-                };
-        String label = words.length > 3 ? words[3] : null;
-        List<String> text = block(true);
-        int rule = text.indexOf("----");
-        List<String> sql = rule < 0 ? text : text.subList(0, rule);
-        List<String> expected = rule < 0 ? List.of() : text.subList(rule + 1, text.size());
-        return new SltRecord.Query(types, sort, label, String.join("\n", sql), expected, start);
-    }
-
-    /// The lines up to a blank one. A value may begin with `#`, so remarks are left out before the
-    /// rule only.
-    private List<String> block(boolean withValues) throws IOException {
-        List<String> block = new ArrayList<>();
-        boolean values = false;
-        for (String text = readLine(); text != null && !text.isEmpty(); text = readLine()) {
-            values |= withValues && text.equals("----");
-            if (values || !text.startsWith("#")) {
-                block.add(text);
+    private void readAll() {
+        while (line < lines.size()) {
+            try {
+                directive(lines.get(line++).strip());
+            } catch (Fault fault) {
+                faults.add(
+                        new SltReport.Failure(
+                                line, lines.get(line - 1), String.valueOf(fault.getMessage())));
+                applies = true;
+                while (continues()) {
+                    line++;
+                }
             }
         }
-        if (block.isEmpty()) {
-            throw malformed("a record without SQL");
+    }
+
+    /// Adds a fault for each query that has neither a result nor another query with its label.
+    private void findUncheckedQueries() {
+        Map<String, List<SltRecord.Query>> byLabel = new LinkedHashMap<>();
+        for (SltRecord record : records) {
+            if (record instanceof SltRecord.Query query && query.label() != null) {
+                byLabel.computeIfAbsent(query.label(), _ -> new ArrayList<>()).add(query);
+            }
         }
-        return block;
+        for (List<SltRecord.Query> queries : byLabel.values()) {
+            SltRecord.Query first = queries.getFirst();
+            if (queries.size() == 1 && first.expected() == null) {
+                faults.add(
+                        new SltReport.Failure(
+                                first.line(),
+                                first.sql(),
+                                "the query has no result, and no other has its label"));
+            }
+        }
     }
 
-    private @Nullable String readLine() throws IOException {
-        String text = lines.readLine();
-        line++;
-        return text == null ? null : text.stripTrailing();
+    /// Whether another line belongs to the current record.
+    private boolean continues() {
+        return line < lines.size() && !lines.get(line).isEmpty();
     }
 
-    /// The words of a line without its remark; at least one, which may be empty.
-    private static String[] words(String text) {
+    private void directive(String text) throws Fault {
         int remark = text.indexOf('#');
-        String clean = remark < 0 ? text : text.substring(0, remark);
-        return clean.strip().split("\\s+");
-    }
-
-    private String word(String[] words, int index) {
-        if (index >= words.length) {
-            throw malformed("a word is missing behind \"" + words[0] + "\"");
+        List<String> words = List.of(BLANKS.split(remark < 0 ? text : text.substring(0, remark)));
+        switch (words.getFirst()) {
+            case "" -> {
+                return;
+            }
+            case "skipif" -> {
+                applies &= !namesThisEngine(words) || text.contains(OBSOLETE);
+                return;
+            }
+            case "onlyif" -> {
+                applies &= namesThisEngine(words);
+                return;
+            }
+            case "halt" -> line = applies ? lines.size() : line;
+            // A hash is recognized by its form, and the name of a subtest is a remark.
+            case "hash-threshold", "subtest" -> {}
+            case "control" -> control(words);
+            case "statement", "query" -> {
+                SltRecord record = record(text, words);
+                if (applies) {
+                    records.add(record);
+                } else {
+                    skipped++;
+                }
+            }
+            default -> throw new Fault("unknown directive \"" + words.getFirst() + "\"");
         }
-        return index == 1 && words[0].endsWith("if")
-                ? words[index].toLowerCase(Locale.ROOT)
-                : words[index];
+        applies = true;
     }
 
-    private IllegalArgumentException malformed(String why) {
-        return new IllegalArgumentException("line " + line + ": " + why);
+    private static boolean namesThisEngine(List<String> words) throws Fault {
+        requireWords(words, 2, 2);
+        return ENGINE.contains(words.get(1).toLowerCase(Locale.ROOT));
+    }
+
+    private void control(List<String> words) throws Fault {
+        requireWords(words, 3, 3);
+        switch (words.get(1)) {
+            case "sortmode" -> defaultSort = applies ? sort(words.get(2)) : defaultSort;
+            // Both layouts of a result are always read.
+            case "resultmode" -> {}
+            default -> throw new Fault("unknown control \"" + words.get(1) + "\"");
+        }
+    }
+
+    private SltRecord record(String text, List<String> words) throws Fault {
+        if (words.size() > 1 && words.get(1).equalsIgnoreCase("error")) {
+            return failing(words.size() == 2 ? "" : BLANKS.split(text, 3)[2]);
+        }
+        return words.getFirst().equals("query") ? query(words) : statement(words);
+    }
+
+    private SltRecord failing(String expectation) throws Fault {
+        int start = line;
+        Body body = body();
+        try {
+            return new SltRecord.Failing(
+                    ExpectedError.of(expectation, body.below() == null ? List.of() : body.below()),
+                    body.sql(),
+                    start);
+        } catch (PatternSyntaxException wrong) {
+            line = start;
+            throw new Fault("the expected error cannot be read: " + wrong.getDescription());
+        }
+    }
+
+    private SltRecord statement(List<String> words) throws Fault {
+        int start = line;
+        String form = String.join(" ", words.subList(1, words.size())).toLowerCase(Locale.ROOT);
+        if (!form.equals("ok") && !form.matches("count \\d{1,18}")) {
+            throw new Fault(
+                    "\"statement\" must be followed by \"ok\", \"error\" or \"count\" and a number");
+        }
+        Body body = body();
+        if (body.below() != null && !body.below().isEmpty()) {
+            line = start;
+            throw new Fault("a statement has no expected result; write \"query\"");
+        }
+        return new SltRecord.Statement(
+                form.equals("ok") ? null : Long.valueOf(words.get(2)), body.sql(), start);
+    }
+
+    private SltRecord query(List<String> words) throws Fault {
+        int start = line;
+        requireWords(words, 1, 4);
+        String types = words.size() > 1 ? words.get(1) : "";
+        if (!types.isEmpty() && !TYPES.matcher(types).matches()) {
+            throw new Fault(
+                    "unknown column types \""
+                            + types
+                            + "\"; the letters are "
+                            + TYPE_LETTERS.replaceAll("[\\[\\]+]", ""));
+        }
+        SltRecord.Sort sort = defaultSort;
+        boolean hasNames = false;
+        for (String option : words.size() > 2 ? words.get(2).split(",", -1) : new String[0]) {
+            if (option.equals("colnames")) {
+                hasNames = true;
+            } else {
+                sort = sort(option);
+            }
+        }
+        String label = words.size() > 3 ? words.get(3) : null;
+        Body body = body();
+        List<String> expected = body.below() == null && label == null ? List.of() : body.below();
+        return new SltRecord.Query(types, sort, hasNames, label, body.sql(), expected, start);
+    }
+
+    private static SltRecord.Sort sort(String word) throws Fault {
+        return switch (word) {
+            case "nosort" -> SltRecord.Sort.NOSORT;
+            case "rowsort" -> SltRecord.Sort.ROWSORT;
+            case "valuesort" -> SltRecord.Sort.VALUESORT;
+            default -> throw new Fault("unknown option \"" + word + "\"");
+        };
+    }
+
+    /// Reads up to a blank line. A value may begin with `#`, so remarks are left out before the
+    /// rule only.
+    private Body body() throws Fault {
+        List<String> sql = new ArrayList<>();
+        List<String> below = null;
+        while (continues()) {
+            String text = lines.get(line++);
+            if (RECORD_START.matcher(text).matches()) {
+                throw new Fault("a blank line is missing before this record");
+            } else if (below != null) {
+                below.add(text);
+            } else if (text.equals(RULE)) {
+                below = new ArrayList<>();
+            } else if (!text.startsWith("#")) {
+                sql.add(text);
+            }
+        }
+        if (sql.isEmpty()) {
+            throw new Fault("the record has no SQL");
+        }
+        return new Body(String.join("\n", sql), below);
+    }
+
+    private static void requireWords(List<String> words, int least, int most) throws Fault {
+        if (words.size() < least) {
+            throw new Fault("a word is missing after \"" + words.getLast() + "\"");
+        }
+        if (words.size() > most) {
+            throw new Fault(
+                    "unknown option \""
+                            + String.join(" ", words.subList(most - 1, words.size()))
+                            + "\"");
+        }
     }
 }

@@ -20,6 +20,11 @@ public record SltReport(
         slow = List.copyOf(slow);
     }
 
+    /// Returns the report of a file that could not be run. It counts as one failure.
+    static SltReport ofBadFile(String file, List<Failure> faults) {
+        return new SltReport(file, 0, 1, 0, faults, List.of());
+    }
+
     /// One line: `select1.test: 1031 passed, 0 failed, 0 skipped`.
     public String summary() {
         return file + ": " + passed + " passed, " + failed + " failed, " + skipped + " skipped";
@@ -36,16 +41,12 @@ public record SltReport(
         return Stream.concat(failed, late).toList();
     }
 
-    private static String told(int line, String what, String sql) {
-        return "  line "
-                + line
-                + ": "
-                + what.replace("\n", "\n    ")
-                + "\n    "
-                + sql.replace("\n", "\n    ");
+    private String told(int line, String what, String sql) {
+        String text = file + (line == 0 ? "" : ":" + line) + ": " + what + "\n" + sql;
+        return "  " + text.strip().replace("\n", "\n    ");
     }
 
-    /// @param line of the file, from 1
+    /// @param line of the file, from 1; 0 for the file as a whole
     public record Failure(int line, String sql, String reason) {}
 
     /// @param line of the file, from 1

@@ -1,7 +1,5 @@
 package io.quorate.tools.slt;
 
-import java.io.IOException;
-import java.io.Reader;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -10,23 +8,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the records of a file in order over one connection in autocommit. Tables and views that the
-/// file created are dropped at its end, so that files can follow each other in one database;
-/// nothing else of the database is touched.
+/// Runs the records of a file in order over one connection in autocommit. What they create stays.
 public final class SltRunner {
-    /// Under this name the records for PostgreSQL apply.
-    public static final String ENGINE = "postgresql";
-
-    private static final Pattern CREATE =
-            Pattern.compile(
-                    "\\s*CREATE\\s+(?:TEMP\\s+|TEMPORARY\\s+)?(TABLE|VIEW)\\s+"
-                            + "(?:IF\\s+NOT\\s+EXISTS\\s+)?([\\w.\"]+)",
-                    Pattern.CASE_INSENSITIVE);
     private static final int VALUES_SHOWN = 8;
     private static final long SLOW_MILLIS = 1000;
 
@@ -43,126 +30,163 @@ public final class SltRunner {
         this.failuresKept = failuresKept;
     }
 
-    /// Runs all records, whatever fails; a lost connection or a malformed file ends it.
-    public SltReport run(String file, Reader source) throws IOException, SQLException {
-        Run run = new Run(file, new SltReader(source, ENGINE));
-        try (Statement statement = connection.createStatement()) {
-            run.all(statement);
-            run.dropCreated(statement);
+    /// Runs all records, whatever fails, unless the connection is lost. A text with a fault in its
+    /// format is not run, and counts as one failure.
+    public SltReport run(String file, String text) {
+        SltReader.Contents contents = SltReader.read(text);
+        if (!contents.faults().isEmpty()) {
+            return SltReport.ofBadFile(
+                    file, contents.faults().stream().limit(Math.max(1, failuresKept)).toList());
         }
-        return run.report();
+        Run run = new Run();
+        run.all(contents.records());
+        return new SltReport(
+                file, run.passed, run.failed, contents.skipped(), run.failures, run.slow);
     }
 
+    /// The hashes of the first result with a label.
+    ///
+    /// @param formatted of its values in SQLite's form, which drops digits and characters
+    /// @param printed of its values as the server prints them
+    private record Labelled(String formatted, String printed) {}
+
     private final class Run {
-        private final String file;
-        private final SltReader reader;
-        private final Map<String, String> hashByLabel = new HashMap<>();
-        private final List<String> drops = new ArrayList<>();
+        private final Map<String, Labelled> labels = new HashMap<>();
         private final List<SltReport.Failure> failures = new ArrayList<>();
         private final List<SltReport.Slow> slow = new ArrayList<>();
         private long passed;
         private long failed;
 
-        Run(String file, SltReader reader) {
-            this.file = file;
-            this.reader = reader;
-        }
-
-        SltReport report() {
-            return new SltReport(file, passed, failed, reader.skipped(), failures, slow);
-        }
-
-        void all(Statement statement) throws IOException, SQLException {
+        void all(List<SltRecord> records) {
             SltSplits splits = splitSeed == null ? null : new SltSplits(splitSeed);
-            int lastLine = 0;
-            for (SltRecord record = reader.next(); record != null; record = reader.next()) {
-                lastLine = record.line();
-                if (splits != null && record instanceof SltRecord.Query) {
-                    splits.beforeQuery(statement);
+            SltRecord current = new SltRecord.Statement(null, "", 1);
+            try (Statement statement = connection.createStatement()) {
+                for (SltRecord record : records) {
+                    current = record;
+                    if (splits != null && record instanceof SltRecord.Query) {
+                        splits.beforeQuery(statement);
+                    }
+                    check(statement, record);
                 }
-                long start = System.nanoTime();
-                String failure =
-                        switch (record) {
-                            case SltRecord.Statement each -> execute(statement, each);
-                            case SltRecord.Query each -> query(statement, each);
-                        };
-                count(record, failure);
-                long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-                if (millis >= SLOW_MILLIS) {
-                    slow.add(new SltReport.Slow(record.line(), record.sql(), millis));
+                for (String sql : splits == null ? List.<String>of() : splits.checks(statement)) {
+                    check(statement, new SltRecord.Statement(null, sql, current.line()));
                 }
-            }
-            if (splits != null) {
-                for (String sql : splits.checks(statement)) {
-                    SltRecord.Statement check = new SltRecord.Statement(true, sql, lastLine);
-                    count(check, execute(statement, check));
-                }
+            } catch (SQLException error) {
+                fail(current, "the rest of the file did not run: " + describe(error));
             }
         }
 
-        void dropCreated(Statement statement) throws SQLException {
-            for (String drop : drops.reversed()) {
-                statement.execute(drop);
-            }
-        }
-
-        private void count(SltRecord record, @Nullable String failure) {
+        private void check(Statement statement, SltRecord record) throws SQLException {
+            long start = System.nanoTime();
+            String failure = failureOf(statement, record);
             if (failure == null) {
                 passed++;
-                return;
+            } else {
+                fail(record, failure);
             }
-            failed++;
-            if (failures.size() < failuresKept) {
-                failures.add(new SltReport.Failure(record.line(), record.sql(), failure));
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+            if (millis >= SLOW_MILLIS) {
+                slow.add(new SltReport.Slow(record.line(), record.sql(), millis));
             }
         }
 
-        /// Null if it did what it should; else why not.
-        private @Nullable String execute(Statement statement, SltRecord.Statement record)
+        private void fail(SltRecord record, String reason) {
+            failed++;
+            if (failures.size() < failuresKept) {
+                failures.add(new SltReport.Failure(record.line(), record.sql(), reason));
+            }
+        }
+
+        /// Returns why a record fails, or null. Throws if the connection is lost.
+        private @Nullable String failureOf(Statement statement, SltRecord record)
                 throws SQLException {
             try {
-                statement.execute(record.sql());
+                return switch (record) {
+                    case SltRecord.Statement each -> execute(statement, each);
+                    case SltRecord.Query each -> query(statement, each);
+                    case SltRecord.Failing each -> {
+                        statement.execute(each.sql());
+                        yield "an error was expected";
+                    }
+                };
             } catch (SQLException error) {
-                refuseLostConnection(error);
-                return record.succeeds() ? describe(error) : null;
+                if (connection.isClosed() || String.valueOf(error.getSQLState()).startsWith("08")) {
+                    throw error;
+                }
+                if (record instanceof SltRecord.Failing failing) {
+                    return failing.error().matches(error)
+                            ? null
+                            : "the error \""
+                                    + failing.error().written()
+                                    + "\" expected, "
+                                    + describe(error)
+                                    + " came";
+                }
+                return describe(error);
             }
-            Matcher created = CREATE.matcher(record.sql());
-            if (created.lookingAt()) {
-                drops.add("DROP " + created.group(1) + " IF EXISTS " + created.group(2));
-            }
-            return record.succeeds() ? null : "an error was expected";
         }
 
         private @Nullable String query(Statement statement, SltRecord.Query record)
                 throws SQLException {
-            List<String> values;
+            SltRows result;
             try (ResultSet rows = statement.executeQuery(record.sql())) {
-                int columns = rows.getMetaData().getColumnCount();
-                if (columns != record.types().length()) {
-                    return record.types().length() + " columns expected, " + columns + " came";
+                result = SltRows.read(rows, record.types());
+            }
+            int columns = result.names().size();
+            if (!record.types().isEmpty() && columns != record.types().length()) {
+                return record.types().length() + " columns expected, " + columns + " came";
+            }
+            SltRecord.Sort sort = Objects.requireNonNullElse(record.sort(), SltRecord.Sort.NOSORT);
+            // Newer engines write I for any value, and mostly name no order.
+            boolean coerces = record.sort() != null;
+            List<String> values =
+                    SltValues.of(result, sort, cell -> SltValues.format(cell, coerces));
+            List<String> expected = record.expected();
+            if (expected != null && record.hasNames()) {
+                if (expected.isEmpty() || !result.hasNames(expected.getFirst())) {
+                    return "the first expected line does not name the columns " + result.names();
                 }
-                values = SltValues.read(rows, record.types(), record.sort());
-            } catch (SQLException error) {
-                refuseLostConnection(error);
-                return describe(error);
+                expected = expected.subList(1, expected.size());
             }
-            String mismatch = compare(record.expected(), values);
-            return mismatch != null ? mismatch : compareLabel(record.label(), values);
-        }
-
-        private @Nullable String compareLabel(@Nullable String label, List<String> values) {
-            if (label == null) {
-                return null;
+            String mismatch = expected == null ? null : compare(expected, values, result, sort);
+            if (mismatch != null || record.label() == null) {
+                return mismatch;
             }
-            String hash = SltValues.hash(values);
-            String first = hashByLabel.putIfAbsent(label, hash);
-            return first == null || first.equals(hash)
+            Labelled now =
+                    new Labelled(
+                            SltValues.hash(values),
+                            SltValues.hash(SltValues.of(result, sort, SltRows.Cell::shown)));
+            Labelled first = labels.computeIfAbsent(record.label(), _ -> now);
+            String before = expected == null ? first.printed() : first.formatted();
+            String after = expected == null ? now.printed() : now.formatted();
+            return before.equals(after)
                     ? null
-                    : "label " + label + " had " + first + " before, now " + hash;
+                    : "label " + record.label() + " had " + before + " before, now " + after;
         }
     }
 
-    private static @Nullable String compare(List<String> expected, List<String> values) {
+    private static @Nullable String execute(Statement statement, SltRecord.Statement record)
+            throws SQLException {
+        boolean hasRows = statement.execute(record.sql());
+        Long expected = record.count();
+        if (expected == null) {
+            return null;
+        }
+        // Of several statements, the last one counts.
+        long count = 0;
+        while (hasRows || statement.getLargeUpdateCount() >= 0) {
+            count =
+                    hasRows
+                            ? SltRows.read(statement.getResultSet(), "").rows().size()
+                            : statement.getLargeUpdateCount();
+            hasRows = statement.getMoreResults();
+        }
+        return count == expected ? null : expected + " rows expected, " + count + " came";
+    }
+
+    /// @param values the result in SQLite's form
+    private static @Nullable String compare(
+            List<String> expected, List<String> values, SltRows result, SltRecord.Sort sort) {
         boolean hashed =
                 expected.size() == 1 && expected.getFirst().contains(" values hashing to ");
         if (hashed) {
@@ -171,9 +195,12 @@ public final class SltRunner {
                     ? null
                     : expected.getFirst() + " expected, " + hash + " came: " + shown(values);
         }
-        return expected.equals(values)
+        return expected.equals(values) || result.matches(expected, sort)
                 ? null
-                : shown(expected) + " expected, " + shown(values) + " came";
+                : shown(expected)
+                        + " expected, "
+                        + shown(SltValues.of(result, sort, SltRows.Cell::shown))
+                        + " came";
     }
 
     private static String shown(List<String> values) {
@@ -187,13 +214,5 @@ public final class SltRunner {
 
     private static String describe(SQLException error) {
         return error.getSQLState() + " " + error.getMessage();
-    }
-
-    /// Class 08: no record after this one can run.
-    private static void refuseLostConnection(SQLException error) throws SQLException {
-        String state = error.getSQLState();
-        if (state != null && state.startsWith("08")) {
-            throw error;
-        }
     }
 }

@@ -1,9 +1,10 @@
 package io.quorate.tools.slt;
 
+import io.quorate.tools.SavedText;
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -11,22 +12,36 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Files of records, from wherever they were named: a file, a folder, a jar or zip of them.
 final class SltSource implements AutoCloseable {
+    private static final int FILE_BYTES_MAX = 64 << 20;
+    private static final Pattern SCRIPT = Pattern.compile("(?is).*\\.(test|test_slow|slt)");
+    private static final Pattern ARCHIVE = Pattern.compile("(?is).*\\.(jar|zip)");
+
     private final List<FileSystem> archives = new ArrayList<>();
     private final List<Script> scripts = new ArrayList<>();
 
-    /// @param name the path below the folder or archive that was named
+    /// @param name the path below the folder or archive that was named, after the name of that
+    ///     if there are several
+    /// @param path a folder if that has no file of records
     record Script(String name, Path path) {
-        Reader open() throws IOException {
-            return Files.newBufferedReader(path);
+        String read() throws IOException, SavedText.Malformed {
+            if (Files.isDirectory(path)) {
+                throw new IOException(
+                        "it has no file whose name ends in .slt, .test or .test_slow");
+            }
+            if (Files.size(path) > FILE_BYTES_MAX) {
+                throw new IOException("a file has at most 64 MiB; split it");
+            }
+            return SavedText.decode(Files.readAllBytes(path));
         }
 
         /// The first two parts of the name, `index/between`; empty for a file at the top.
         String folder() {
-            String[] parts = name.split("/");
+            String[] parts = name.split("/", -1);
             return String.join("/", List.of(parts).subList(0, Math.min(2, parts.length - 1)));
         }
     }
@@ -34,12 +49,13 @@ final class SltSource implements AutoCloseable {
     SltSource(List<Path> named) throws IOException {
         for (Path path : named) {
             String name = path.toString();
-            if (name.endsWith(".jar") || name.endsWith(".zip")) {
+            String prefix = named.size() == 1 ? "" : name + "/";
+            if (ARCHIVE.matcher(name).matches()) {
                 FileSystem archive = FileSystems.newFileSystem(path);
                 archives.add(archive);
-                addAllBelow(archive.getPath("/"));
+                addAllBelow(archive.getPath("/"), name, prefix);
             } else if (Files.isDirectory(path)) {
-                addAllBelow(path);
+                addAllBelow(path, name, prefix);
             } else if (Files.notExists(path)) {
                 throw new NoSuchFileException(name);
             } else {
@@ -48,18 +64,17 @@ final class SltSource implements AutoCloseable {
         }
     }
 
-    private void addAllBelow(Path folder) throws IOException {
-        try (Stream<Path> inside = Files.walk(folder)) {
-            inside.filter(SltSource::isScript)
-                    .sorted()
-                    .forEach(path ->
-                            scripts.add(new Script(folder.relativize(path).toString(), path)));
+    private void addAllBelow(Path folder, String name, String prefix) throws IOException {
+        try (Stream<Path> inside = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
+            List<Script> found =
+                    inside.filter(path ->
+                                    SCRIPT.matcher(path.toString()).matches()
+                                            && !Files.isDirectory(path))
+                            .sorted()
+                            .map(path -> new Script(prefix + folder.relativize(path), path))
+                            .toList();
+            scripts.addAll(found.isEmpty() ? List.of(new Script(name, folder)) : found);
         }
-    }
-
-    private static boolean isScript(Path path) {
-        String name = path.toString();
-        return name.endsWith(".test") || name.endsWith(".slt");
     }
 
     /// Every `step`th file of each folder, beginning with its first.

@@ -39,7 +39,7 @@ final class SltSummary {
     }
 
     boolean allPassed() {
-        return total.failed == 0;
+        return total.failed == 0 && total.passed > 0;
     }
 
     void print(PrintWriter out) {
@@ -48,6 +48,9 @@ final class SltSummary {
                     out.println((folder.isEmpty() ? "(top)" : folder) + ": " + sum));
         }
         out.println("total: " + total);
+        if (total.passed + total.failed == 0) {
+            out.println("No record ran, so the run fails.");
+        }
         out.flush();
     }
 }

@@ -5,34 +5,27 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The values of a result as sqllogictest writes them, one after the other.
+/// The values of a result as SQLite's sqllogictest writes them, one after the other.
 final class SltValues {
     private SltValues() {}
 
     /// All values, row by row, in the order that the record asks for.
-    static List<String> read(ResultSet rows, String types, SltRecord.Sort sort)
-            throws SQLException {
+    static List<String> of(
+            SltRows result, SltRecord.Sort sort, Function<SltRows.Cell, String> form) {
         List<List<String>> read = new ArrayList<>();
-        while (rows.next()) {
-            List<String> row = new ArrayList<>(types.length());
-            for (int i = 0; i < types.length(); i++) {
-                row.add(format(types.charAt(i), rows.getString(i + 1)));
-            }
-            read.add(row);
-        }
+        result.rows().forEach(row -> read.add(row.stream().map(form).toList()));
         if (sort == SltRecord.Sort.ROWSORT) {
             read.sort(SltValues::compareRows);
         }
-        List<String> values = new ArrayList<>(read.size() * types.length());
+        List<String> values = new ArrayList<>();
         read.forEach(values::addAll);
         if (sort == SltRecord.Sort.VALUESORT) {
             Collections.sort(values);
@@ -53,6 +46,21 @@ final class SltValues {
             digest.update((byte) '\n');
         }
         return values.size() + " values hashing to " + HexFormat.of().formatHex(digest.digest());
+    }
+
+    /// Formats a value for SQLite's letters, and leaves it as it is for others.
+    ///
+    /// @param coerces whether I makes an integer of any value, and R a number
+    static String format(SltRows.Cell cell, boolean coerces) {
+        String text = cell.text();
+        boolean isFormatted =
+                switch (cell.letter()) {
+                    case 'T' -> true;
+                    case 'I' -> coerces;
+                    case 'R' -> coerces || (text != null && SltRows.NUMBER.matcher(text).matches());
+                    default -> false;
+                };
+        return isFormatted ? format(cell.letter(), text) : cell.shown();
     }
 
     /// A value by the letter of its column.

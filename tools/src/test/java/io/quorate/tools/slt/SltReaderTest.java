@@ -1,17 +1,15 @@
 package io.quorate.tools.slt;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
-import java.io.StringReader;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SltReaderTest {
     @Test
-    void readsStatementsAndQueriesWithTheirLines() throws IOException {
+    void readsStatementsAndQueriesWithTheirLines() {
         List<SltRecord> records =
                 read(
                         """
@@ -22,8 +20,8 @@ class SltReaderTest {
                         CREATE TABLE t(a INTEGER,
                           b INTEGER)
 
-                        statement error
-                        SELECT broken
+                        statement count 2
+                        DELETE FROM t
 
                         query II rowsort label-1
                         SELECT a, b
@@ -34,11 +32,12 @@ class SltReaderTest {
                         """);
         assertThat(records)
                 .containsExactly(
-                        new SltRecord.Statement(true, "CREATE TABLE t(a INTEGER,\n  b INTEGER)", 4),
-                        new SltRecord.Statement(false, "SELECT broken", 8),
+                        new SltRecord.Statement(null, "CREATE TABLE t(a INTEGER,\n  b INTEGER)", 4),
+                        new SltRecord.Statement(2L, "DELETE FROM t", 8),
                         new SltRecord.Query(
                                 "II",
                                 SltRecord.Sort.ROWSORT,
+                                false,
                                 "label-1",
                                 "SELECT a, b\n  FROM t",
                                 List.of("1", "2"),
@@ -46,9 +45,9 @@ class SltReaderTest {
     }
 
     @Test
-    void leavesOutWhatIsForOtherEngines() throws IOException {
-        SltReader reader =
-                reader(
+    void leavesOutWhatIsForOtherEngines() {
+        SltReader.Contents contents =
+                SltReader.read(
                         """
                         skipif postgresql # empty RHS
                         statement ok
@@ -71,53 +70,62 @@ class SltReaderTest {
                         statement ok
                         five
                         """);
-        List<String> seen = new ArrayList<>();
-        for (SltRecord record = reader.next(); record != null; record = reader.next()) {
-            seen.add(((SltRecord.Statement) record).sql());
-        }
-        assertThat(seen).containsExactly("three", "four", "five");
-        assertThat(reader.skipped()).isEqualTo(2);
+        assertThat(contents.records())
+                .extracting(SltRecord::sql)
+                .containsExactly("three", "four", "five");
+        assertThat(contents.skipped()).isEqualTo(2);
     }
 
     @Test
-    void haltEndsTheFileForItsEngineOnly() throws IOException {
+    void haltEndsTheFileForItsEngineOnly() {
         String rest = "halt\n\nstatement ok\nnever\n";
         assertThat(read("onlyif mssql\n" + rest)).hasSize(1);
         assertThat(read("onlyif postgresql\n" + rest)).isEmpty();
     }
 
     @Test
-    void aQueryMayHaveNoValues() throws IOException {
+    void aQueryMayHaveNoValues() {
         assertThat(read("query I nosort\nSELECT 1 WHERE 1 = 0\n----\n"))
                 .containsExactly(
                         new SltRecord.Query(
                                 "I",
                                 SltRecord.Sort.NOSORT,
+                                false,
                                 null,
                                 "SELECT 1 WHERE 1 = 0",
                                 List.of(),
                                 1));
     }
 
-    @Test
-    void whatIsNoRecordIsRefusedWithItsLine() {
-        assertThatThrownBy(() -> read("\nselect 1\n"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("line 2: unknown record \"select\"");
-        assertThatThrownBy(() -> read("query X nosort\nSELECT 1\n"))
-                .hasMessageContaining("the types of a query are I, R and T");
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    /select 1                              | 2 | unknown directive "select"
+                    query X nosort/SELECT 1                | 1 | unknown column types "X"
+                    query I partialsort(1)/SELECT 1        | 1 | unknown option "partialsort(1)"
+                    query I rowsort retry 3 backoff 5s/x   | 1 | unknown option "retry 3 backoff 5s"
+                    onlyif config local/statement ok/x     | 1 | unknown option "config local"
+                    control substitution on                | 1 | unknown control "substitution"
+                    statement ok con1/x                    | 1 | must be followed by
+                    statement count many/x                 | 1 | must be followed by
+                    statement ok/SELECT 1/----/2           | 1 | has no expected result
+                    statement error f(/x                   | 1 | the expected error cannot be read
+                    statement error/x/query I/SELECT 1     | 3 | a blank line is missing
+                    query I/SELECT 1/----/1/statement ok/x | 5 | a blank line is missing
+                    query I nosort alone/SELECT 1          | 1 | no other has its label
+                    statement error//SELECT 1              | 1 | the record has no SQL
+                    """)
+    void whatIsNoRecordIsAFaultWithItsLine(String lines, int line, String reason) {
+        SltReport.Failure fault = SltReader.read(lines.replace('/', '\n')).faults().getFirst();
+        assertThat(fault.line()).isEqualTo(line);
+        assertThat(fault.reason()).contains(reason);
     }
 
-    private static SltReader reader(String text) {
-        return new SltReader(new StringReader(text), "postgresql");
-    }
-
-    private static List<SltRecord> read(String text) throws IOException {
-        SltReader reader = reader(text);
-        List<SltRecord> records = new ArrayList<>();
-        for (SltRecord record = reader.next(); record != null; record = reader.next()) {
-            records.add(record);
-        }
-        return records;
+    private static List<SltRecord> read(String text) {
+        SltReader.Contents contents = SltReader.read(text);
+        assertThat(contents.faults()).isEmpty();
+        return contents.records();
     }
 }

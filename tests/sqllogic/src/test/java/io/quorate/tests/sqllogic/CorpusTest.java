@@ -14,8 +14,8 @@ import io.quorate.tools.slt.SltReport;
 import io.quorate.tools.slt.SltRunner;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -93,8 +93,7 @@ class CorpusTest {
     @FieldSource("io.quorate.tests.sqllogic.Corpus#SAMPLE")
     void theBeginningOfASamplePasses(String file) throws IOException, SQLException {
         try (Connection connection = connect()) {
-            SltReport report =
-                    Corpus.runBeginning(new SltRunner(connection, Integer.MAX_VALUE, null), file);
+            SltReport report = Corpus.runBeginning(connection, null, file);
             System.out.printf(
                     "%s: %d passed, %d failed, %d skipped%n",
                     file, report.passed(), report.failed(), report.skipped());
@@ -147,6 +146,43 @@ class CorpusTest {
     }
 
     @Test
+    void aBadFileIsOneFailureWithItsPlaceAndTheRunGoesOn(@TempDir Path files) throws IOException {
+        String right = "query T\nSELECT 'Zoë'\n----\nZoë\n";
+        Files.writeString(files.resolve("1 ORDERS.SLT"), "query I\nSELECT 1\n----\n2\n");
+        Files.writeString(files.resolve("2.slt"), "statement error\nSELECT x\n" + right);
+        Files.writeString(files.resolve("3.slt"), "\n# é\n" + right, StandardCharsets.ISO_8859_1);
+        Files.writeString(files.resolve("4.slt"), "require json\n\n" + right + "\nloop i 0 2\n");
+        Files.writeString(
+                files.resolve("5.slt"),
+                "statement ok\nCREATE TYPE mood AS ENUM ()\n\nstatement ok\nBEGIN\n\nstatement error\nSELECT x\n");
+        Files.copy(files.resolve("5.slt"), files.resolve("6.slt"));
+        Files.writeString(files.resolve("7.slt"), "\ufeff" + right.replace("\n", "\r\n"));
+        Files.writeString(files.resolve("8.slt"), right, StandardCharsets.UTF_16);
+        assertThat(failedRun(files))
+                .contains(
+                        "1 ORDERS.SLT:1: [2] expected, [1] came",
+                        "2.slt:3: a blank line is missing before this record",
+                        "3.slt:2: this is not UTF-8 text",
+                        "4.slt:1: unknown directive \"require\"",
+                        "4.slt:8: unknown directive \"loop\"",
+                        "total: 8 passed, 4 failed, 0 skipped in 8 files");
+    }
+
+    @Test
+    void aRunWithoutRecordsFails(@TempDir Path files) throws IOException {
+        assertThat(failedRun(files)).contains(files + ": it has no file whose name ends in .slt");
+        Files.writeString(files.resolve("a.slt"), "onlyif mysql\nstatement ok\nSELECT 1\n");
+        assertThat(failedRun(files)).contains("No record ran");
+    }
+
+    private static String failedRun(Path files) {
+        StringWriter out = new StringWriter();
+        String url = "--url=postgresql://quorate@" + HOST + ":" + port + "/quorate";
+        assertThat(QuorateCommand.run(new PrintWriter(out), "slt", url, files.toString())).isOne();
+        return out.toString();
+    }
+
+    @Test
     void randomSplitsKeepTheAnswers() throws IOException, SQLException {
         String script =
                 """
@@ -168,7 +204,8 @@ class CorpusTest {
         try (Connection connection = connect()) {
             for (long seed = 0; seed < 3; seed++) {
                 SltReport report =
-                        new SltRunner(connection, 5, seed).run("split", new StringReader(script));
+                        Corpus.runAndDrop(
+                                connection, new SltRunner(connection, 5, seed), "split", script);
                 assertThat(report.failures()).isEmpty();
                 assertThat(report.passed()).as("the records and ADMIN CHECK TABLE").isEqualTo(5);
             }

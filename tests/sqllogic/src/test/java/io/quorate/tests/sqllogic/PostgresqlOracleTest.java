@@ -61,6 +61,18 @@ class PostgresqlOracleTest {
         }
     }
 
+    @Test
+    void recordsOfNewerEnginesPassOnlyIfTheyAreRight() throws IOException, SQLException {
+        try (Connection connection = connect()) {
+            SltReport right = Corpus.runResource(connection, "/slt/newer.slt");
+            assertThat(right.failures()).isEmpty();
+            assertThat(right.passed()).isEqualTo(21);
+            SltReport wrong = Corpus.runResource(connection, "/slt/newer-failing.slt");
+            assertThat(wrong.passed()).isOne();
+            assertThat(wrong.failed()).isEqualTo(18);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"select1.test", "select2.test", "select3.test"})
     @LongTier

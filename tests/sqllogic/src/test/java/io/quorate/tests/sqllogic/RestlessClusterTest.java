@@ -14,7 +14,6 @@ import io.quorate.tests.sqllogic.cluster.Database;
 import io.quorate.tests.sqllogic.cluster.MemoryDatabase;
 import io.quorate.tests.sqllogic.cluster.RestlessCluster;
 import io.quorate.tools.slt.SltReport;
-import io.quorate.tools.slt.SltRunner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -83,9 +82,7 @@ final class RestlessClusterTest {
                     "CREATE SCHEMA app; SET search_path = missing, app; SET DateStyle = 'ISO, DMY';"
                             + " SET TimeZone = 'Pacific/Chatham'");
             for (String file : files) {
-                SltReport report =
-                        Corpus.runBeginning(
-                                new SltRunner(connection, Integer.MAX_VALUE, seed()), file);
+                SltReport report = Corpus.runBeginning(connection, seed(), file);
                 assertThat(Corpus.unexpected(report))
                         .as("%s, -Dquorate.seed=%d", file, seed())
                         .isEmpty();
