@@ -115,7 +115,7 @@ public final class Exprs {
                 tid,
                 SqlType.BYTEA,
                 Check.present(
-                        Casts.find(SqlType.TID, SqlType.BYTEA, CastContext.IMPLICIT),
+                        Casts.find(SqlType.TID, SqlType.BYTEA, CastContext.ASSIGNMENT),
                         "it is built in"),
                 false);
     }

@@ -155,7 +155,7 @@ public final class Binder {
         }
         return new Bound(
                 binding.readsVersions() && binding.isForExecution()
-                        ? VersionComparisons.guard(bound)
+                        ? VersionComparisons.guard(bound, binding.context().format().positions())
                         : bound,
                 binding.privileges());
     }

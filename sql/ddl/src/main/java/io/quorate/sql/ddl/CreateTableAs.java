@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.DefinitionBinder.BoundView;
+import io.quorate.sql.bind.version.VersionComparisons;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -75,10 +76,12 @@ final class CreateTableAs {
             table = ddl.keepQuery(table, kept, session);
         } else {
 
-            table = createTable(definition(create, session.columnsOf(query)));
+            List<OutputColumn> columns = session.columnsOf(query);
+            table = createTable(definition(create, columns));
             if (table == null) {
                 return tag;
             }
+            storePositions(create, columns, table);
         }
         if (!create.withData()) {
             return tag;
@@ -112,7 +115,17 @@ final class CreateTableAs {
             if (table == null || !create.withData()) {
                 return tag;
             }
+            storePositions(create, columns, table);
             return "SELECT " + new Backfill(session).fill(table, query::next);
+        }
+    }
+
+    private void storePositions(
+            TableStatement.CreateTableAs create,
+            List<OutputColumn> columns,
+            TableDescriptor table) {
+        if (create.withData() && columns.stream().anyMatch(OutputColumn::holdsPositions)) {
+            VersionComparisons.storePositions(table, session.format().positions());
         }
     }
 

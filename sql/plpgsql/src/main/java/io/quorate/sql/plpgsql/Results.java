@@ -1,6 +1,5 @@
 package io.quorate.sql.plpgsql;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -11,7 +10,6 @@ import io.quorate.sql.plpgsql.syntax.Header;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.encoding.TypmodCoercion;
-import io.quorate.sql.type.value.Tids;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +85,7 @@ final class Results {
         for (int i = 0; i < Math.min(given.size(), expected.size()); i++) {
             SqlType actual = given.get(i).type();
             SqlType wanted = expected.get(i).type();
-            if (!(actual.sameTypeAs(wanted) || isRowKey(actual, wanted))
+            if (!actual.sameTypeAs(wanted)
                     || (wanted.typmod() >= 0
                             && actual.typmod() >= 0
                             && wanted.typmod() != actual.typmod())) {
@@ -183,9 +181,6 @@ final class Results {
             if (field != null && wanted.typmod() >= 0 && given.get(i).type().typmod() < 0) {
                 fitted = fitted == values ? values.clone() : fitted;
                 fitted[i] = TypmodCoercion.coerceToTypmod(wanted, field, false);
-            } else if (field instanceof ByteSlice tid && isRowKey(given.get(i).type(), wanted)) {
-                fitted = fitted == values ? values.clone() : fitted;
-                fitted[i] = Tids.keyOf(tid);
             }
         }
         return fitted;
@@ -202,11 +197,6 @@ final class Results {
                 activation.runner().checkDomain(values[i], BodyType.of(field));
             }
         }
-    }
-
-    /// Functions written for 0.3.0 return `ctid` as `bytea`.
-    private static boolean isRowKey(SqlType given, SqlType wanted) {
-        return given.sameTypeAs(SqlType.TID) && wanted.sameTypeAs(SqlType.BYTEA);
     }
 
     private boolean isRow() {

@@ -11,7 +11,7 @@ import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollatedComparisons;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.OperatorBinder.Operand;
-import io.quorate.sql.bind.resolve.RowKeyOperands;
+import io.quorate.sql.bind.resolve.SavedTids;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.function.ResolvedFunction;
@@ -104,8 +104,8 @@ final class ConditionBinder {
         if (condition.left() instanceof Expression.NullLiteral && !isRecord(right)) {
             return new Expr.IsNull(right, !condition.negated());
         }
-        left = RowKeyOperands.beside(right, left, expressions.binding(), condition.position());
-        right = RowKeyOperands.beside(left, right, expressions.binding(), condition.position());
+        left = SavedTids.beside(right, left);
+        right = SavedTids.beside(left, right);
         Callee equality = operators.equality(left, right, "IS DISTINCT FROM", condition.position());
         return new Expr.IsDistinct(
                 equality,
@@ -270,7 +270,7 @@ final class ConditionBinder {
         long operandSize = binding.expressions() - before;
         List<Expr> values =
                 expressions.bindAll(list.values()).stream()
-                        .map(value -> RowKeyOperands.beside(operand, value, binding, position))
+                        .map(value -> SavedTids.beside(operand, value))
                         .toList();
         List<SqlType> types = new ArrayList<>(List.of(operand.type()));
         values.forEach(value -> types.add(value.type()));
@@ -460,9 +460,7 @@ final class ConditionBinder {
 
         Expr left = expressions.bind(quantified.left());
         Expr array =
-                stackVectors(
-                        left,
-                        RowKeyOperands.quantified(left, expressions.bind(quantified.array())));
+                stackVectors(left, SavedTids.beside(left, expressions.bind(quantified.array())));
         DeclaredType declared = expressions.binding().declaredType(quantified.array());
         long domain =
                 Coercer.isUnknown(array)
@@ -596,11 +594,8 @@ final class ConditionBinder {
         List<Expr> coercedRights = new ArrayList<>();
         int last = lefts.size() - 1;
         for (int i = 0; i <= last; i++) {
-            Expr left =
-                    RowKeyOperands.beside(
-                            rights.get(i), lefts.get(i), expressions.binding(), position);
-            Expr right =
-                    RowKeyOperands.beside(left, rights.get(i), expressions.binding(), position);
+            Expr left = SavedTids.beside(rights.get(i), lefts.get(i));
+            Expr right = SavedTids.beside(left, rights.get(i));
             Callee comparison =
                     operators.builtIn(
                             i == last ? symbol : strict, left.type(), right.type(), position);

@@ -15,7 +15,7 @@ import io.quorate.sql.bind.resolve.CollatedSort;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.resolve.OperatorBinder;
-import io.quorate.sql.bind.resolve.RowKeyOperands;
+import io.quorate.sql.bind.resolve.SavedTids;
 import io.quorate.sql.bind.resolve.Sorting;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
@@ -183,7 +183,7 @@ public final class QueryBinder {
                                 operators.argument(
                                         comparisons.get(i),
                                         1,
-                                        RowKeyOperands.quantified(left.get(i), expr),
+                                        SavedTids.beside(left.get(i), expr),
                                         position));
         List<Expr> arguments = closure.argumentsOf(coerced.rel());
         return new Expr.Subquery(

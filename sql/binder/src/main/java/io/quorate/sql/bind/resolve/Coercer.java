@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
@@ -114,6 +115,10 @@ public final class Coercer {
         if (expr instanceof Expr.Parameter parameter && isWidening(source, type)) {
             return new Expr.Parameter(parameter.index(), type);
         }
+        if (casts.isStoredRowKey(source, type)) {
+            binding.noteTidCast();
+            return Exprs.rowKey(expr);
+        }
         CastDescriptor own = casts.find(source, type);
         if (own != null) {
             return own.appliesIn(context)
@@ -162,7 +167,9 @@ public final class Coercer {
         if (expr instanceof Constant constant && constant.value() == null) {
             return Constant.nullOf(type);
         }
-        if (source.sameTypeAs(SqlType.TID)) {
+        if (source.sameTypeAs(SqlType.TID)
+                || source.sameTypeAs(SqlType.XID)
+                || type.sameTypeAs(SqlType.XID)) {
             binding.noteTidCast();
         }
         return new Expr.Cast(

@@ -105,8 +105,8 @@ public final class OperatorBinder {
     }
 
     public Expr infix(OperatorName name, Expr left, Expr right, int position) {
-        Expr first = RowKeyOperands.beside(right, left, binding, position);
-        Expr second = RowKeyOperands.beside(left, right, binding, position);
+        Expr first = SavedTids.beside(right, left);
+        Expr second = SavedTids.beside(left, right);
         return call(
                 name, List.of(first, second), List.of(operand(first), operand(second)), position);
     }

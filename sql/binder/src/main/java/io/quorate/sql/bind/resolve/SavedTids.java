@@ -31,9 +31,13 @@ public final class SavedTids {
                 : value;
     }
 
-    /// An operand of a comparison, with the check if it is a parameter or a routine's variable.
-    static Expr operand(Expr value) {
-        return value instanceof Expr.Parameter && hasTids(value.type()) ? checked(value) : value;
+    /// An operand of a comparison, with the check if it is a parameter or variable beside a `tid`.
+    public static Expr beside(Expr other, Expr value) {
+        return other.type().sameTypeAs(SqlType.TID)
+                        && value instanceof Expr.Parameter
+                        && hasTids(value.type())
+                ? checked(value)
+                : value;
     }
 
     private static boolean hasTids(SqlType type) {

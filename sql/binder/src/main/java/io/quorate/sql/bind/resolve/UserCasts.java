@@ -61,8 +61,20 @@ public final class UserCasts implements TypeRules {
     public boolean isImplicit(SqlType source, SqlType target) {
         CastDescriptor cast = find(source, target);
         return cast == null
-                ? BUILT_IN.isImplicit(source, target)
+                ? BUILT_IN.isImplicit(source, target) || isStoredRowKey(source, target)
                 : cast.appliesIn(CastContext.IMPLICIT);
+    }
+
+    /// Whether the text comes from the catalog, and must bind as it did when it was stored.
+    public boolean readsStoredText() {
+        return !binding.findsRoutinesAt(place);
+    }
+
+    /// Whether a stored definition takes a `tid` as its row's key without a written cast.
+    boolean isStoredRowKey(SqlType source, SqlType target) {
+        return source.sameTypeAs(SqlType.TID)
+                && target.sameTypeAs(SqlType.BYTEA)
+                && readsStoredText();
     }
 
     /// The cast between the types, or else between the elements of two array types.

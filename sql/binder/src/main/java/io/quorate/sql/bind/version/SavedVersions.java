@@ -53,6 +53,7 @@ final class SavedVersions {
         if (operator.operator() == null || other == VersionOrigin.NONE) {
             return value;
         }
+
         if (other.isXmin() && Stream.of("<", "<=", ">", ">=").anyMatch(operator::isOperator)) {
             return other == VersionOrigin.XMIN
                     ? bound(XMIN_BOUND_OID, value, XMIN_BOUNDS)
@@ -63,7 +64,11 @@ final class SavedVersions {
 
     /// Returns a value that is tested for equality with a value of the `other` origin, in the form which that value has.
     static Expr forEquality(Expr value, VersionOrigin own, VersionOrigin other) {
-        if (own != VersionOrigin.NONE || !other.fits(value.type())) {
+        // A cast to xid may hide the low half of a 64-bit id.
+        boolean isCurrent =
+                own != VersionOrigin.NONE
+                        && !(own == VersionOrigin.SHORT_ID && value instanceof Expr.Cast);
+        if (isCurrent || !other.fits(value.type())) {
             return value;
         }
         if (other.isTid()) {
@@ -78,7 +83,15 @@ final class SavedVersions {
                                 default -> saved;
                             });
         }
-        return other == VersionOrigin.XMIN ? shortId(value) : value;
+        return other.isShortId() ? shortId(value) : value;
+    }
+
+    static QuorateException notStorable() {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "storing the text of a ctid in a permanent table is not supported")
+                .withDetail("Each session shows another text for the same row.")
+                .withHint("Store ctid in a column of type tid, or use a temporary table.");
     }
 
     static QuorateException noOrder() {

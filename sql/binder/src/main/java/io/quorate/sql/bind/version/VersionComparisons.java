@@ -4,13 +4,16 @@ import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.bind.scope.BoundRel;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.tid.RowPositions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 
 /// Rewrites the comparisons of a bound statement in which one operand has an [VersionOrigin]. The other operand then passes through one
 /// of the [SavedVersions] functions.
@@ -20,35 +23,67 @@ public final class VersionComparisons {
     /// Whether the statement updates or deletes rows, which it must not choose by the order of `xmin`.
     private final boolean changesRows;
 
-    private VersionComparisons(VersionOrigins origins, boolean changesRows) {
+    private final RowPositions positions;
+
+    private VersionComparisons(
+            VersionOrigins origins, boolean changesRows, RowPositions positions) {
+        this.positions = positions;
         this.origins = origins;
         this.changesRows = changesRows;
     }
 
-    /// Returns the statement with its guards. Throws 0A000 if it changes rows and sorts by `xmin`.
-    public static BoundStatement guard(BoundStatement statement) {
-        return guard(statement, new VersionOrigins());
+    /// Returns the statement with its guards. Throws 0A000 if it changes rows and sorts by `xmin`,
+    /// or depends on the [KeyOrder].
+    public static BoundStatement guard(BoundStatement statement, RowPositions positions) {
+        BoundStatement guarded = guard(statement, new VersionOrigins(), positions);
+        if (!(guarded instanceof BoundStatement.BoundQuery query)) {
+            return guarded;
+        }
+        List<VersionOrigin> row = new VersionOrigins().of(query.rel());
+        List<OutputColumn> columns = new ArrayList<>();
+        for (OutputColumn column : query.columns()) {
+            columns.add(row.get(columns.size()).isTidText() ? column.holdingPositions() : column);
+        }
+        return new BoundStatement.BoundQuery(
+                query.rel(), columns, query.parameterTypes(), query.locks());
     }
 
-    private static BoundStatement guard(BoundStatement statement, VersionOrigins origins) {
+    /// Prepares to store the texts of `ctid` values in a table. Two texts of one row are equal only
+    /// while one session keeps its positions, so a permanent table is refused (0A000).
+    public static void storePositions(TableDescriptor table, RowPositions positions) {
+        if (!Schema.isTemporary(table.schema())) {
+            throw SavedVersions.notStorable();
+        }
+        positions.keepAll();
+    }
+
+    private static BoundStatement guard(
+            BoundStatement statement, VersionOrigins origins, RowPositions positions) {
         List<VersionOrigin> row = origins.enter(statement);
+        TableDescriptor target = origins.tableGivenTidTexts(statement, row);
+        if (target != null) {
+            storePositions(target, positions);
+        }
         VersionComparisons level =
                 new VersionComparisons(
                         origins,
                         !(statement instanceof BoundStatement.BoundQuery
-                                || statement instanceof BoundStatement.BoundInsert));
+                                || statement instanceof BoundStatement.BoundInsert),
+                        positions);
         return statement.mapParts(level::guard, clause -> level.guard(clause, row));
     }
 
     private Rel guard(Rel rel) {
         if (rel instanceof Rel.Change change) {
-            return new Rel.Change(guard(change.statement(), origins));
+            return new Rel.Change(guard(change.statement(), origins, positions));
         }
         origins.define(rel);
         List<VersionOrigin> row = origins.inputRowOf(rel);
-        if (changesRows && orderOf(rel).anyMatch(key -> origins.of(key, row).isXmin())) {
+        if (changesRows
+                && VersionOrigins.orderOf(rel).anyMatch(key -> origins.of(key, row).isXmin())) {
             throw SavedVersions.noOrder();
         }
+        KeyOrder.check(rel, origins, changesRows);
         List<Rel> inputs = new ArrayList<>(rel.inputs().stream().map(this::guard).toList());
         if (rel instanceof Rel.SetOperation set && set.kind() != Rel.SetKind.UNION) {
             int width = set.types().size();
@@ -76,24 +111,8 @@ public final class VersionComparisons {
         return guarded.mapExpressions(expr -> guard(expr, row));
     }
 
-    /// Returns the values by whose order a relation chooses or numbers rows.
-    private static Stream<Expr> orderOf(Rel rel) {
-        return switch (rel) {
-            case Rel.Sort sort ->
-                    sort.keys().stream().map(key -> new Expr.ColumnRef(key.slot(), key.type()));
-            case Rel.Window window -> window.order().stream().map(order -> order.key());
-            case Rel.Aggregate aggregate ->
-                    aggregate.calls().stream()
-                            .flatMap(call ->
-                                    List.of("min", "max").contains(call.function().name())
-                                            ? call.arguments().stream()
-                                            : call.order().stream().map(order -> order.key()));
-            default -> Stream.empty();
-        };
-    }
-
     private VersionComparisons inside(List<Expr> arguments, List<VersionOrigin> row) {
-        return new VersionComparisons(origins.inside(arguments, row), changesRows);
+        return new VersionComparisons(origins.inside(arguments, row), changesRows, positions);
     }
 
     private Expr guard(Expr expr, List<VersionOrigin> row) {
@@ -124,6 +143,7 @@ public final class VersionComparisons {
             VersionOrigin left = origins.of(operands.get(i), row);
             VersionOrigin right = origins.of(operands.get(pairs + i), row);
             Callee operator = operators.get(i);
+            KeyOrder.check(operator, left, right);
             operands.set(i, SavedVersions.operand(operator, operands.get(i), left, right));
             operands.set(
                     pairs + i,
@@ -160,6 +180,7 @@ public final class VersionComparisons {
         List<VersionOrigin> right = inner.origins.of(subquery.query());
         List<Expr> operands = new ArrayList<>(subquery.children());
         for (int i = 0; i < operators.size(); i++) {
+            KeyOrder.check(operators.get(i), left.get(i), right.get(i));
             operands.set(
                     i,
                     SavedVersions.operand(

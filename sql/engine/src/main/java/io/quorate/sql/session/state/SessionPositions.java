@@ -36,6 +36,8 @@ public final class SessionPositions implements RowPositions, TransactionListener
     /// Whether a row of this transaction got no position.
     private boolean isFull;
 
+    private boolean keepsAll;
+
     /// @param ids gives numbers that are unique in the cluster
     /// @param requireGateway throws unless the session is a client's own
     public SessionPositions(
@@ -93,7 +95,15 @@ public final class SessionPositions implements RowPositions, TransactionListener
     }
 
     @Override
+    public void keepAll() {
+        keepsAll = true;
+    }
+
+    @Override
     public void endTransaction(boolean committed) {
+        if (keepsAll) {
+            return;
+        }
         isFull = false;
         while (blocks.size() > BLOCKS_KEPT
                 || (!blocks.isEmpty() && memory.bytes() > bytesMax / 2)) {

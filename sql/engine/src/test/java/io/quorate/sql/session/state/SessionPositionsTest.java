@@ -9,9 +9,11 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.tid.RowPositions.Position;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class SessionPositionsTest {
@@ -45,6 +47,19 @@ final class SessionPositionsTest {
         assertThat(positions.rowAt(shown.get(oldestKept))).isEqualTo(row(oldestKept));
         assertThat(shown.contains(positions.positionOf(row(0)))).isFalse();
         assertThat(positions.rowAt(shown.getFirst())).isNull();
+    }
+
+    @Test
+    void storedTextsKeepTheirPositionsBeyondTheTransaction() {
+        SessionPositions positions = positions(4_096);
+        List<@Nullable Position> shown = new ArrayList<>();
+        positions.keepAll();
+        IntStream.range(0, 200).forEach(i -> shown.add(positions.positionOf(row(i))));
+
+        positions.endTransaction(true);
+
+        assertThat(IntStream.range(0, 200).mapToObj(i -> positions.positionOf(row(i))))
+                .isEqualTo(shown);
     }
 
     @Test

@@ -79,7 +79,7 @@ final class HashedLists {
         };
     }
 
-    /// Whether it converts a fixed array to the keys of rows. Other stable calls can change between the fetches of a cursor.
+    /// Whether it checks a fixed array of saved `ctid` values. Other stable calls can change between the fetches of a cursor.
     private static boolean isFixedRowKeys(Expr array) {
         return array instanceof Expr.Call call
                 && convertsTids(call)
@@ -89,8 +89,7 @@ final class HashedLists {
 
     /// Whether a call converts or checks saved values of `ctid`.
     static boolean convertsTids(Expr.Call call) {
-        return call.callee().oid() == Tids.KEYS_FUNCTION_OID
-                || call.callee().oid() == Tids.SAVED_FUNCTION_OID;
+        return call.callee().oid() == Tids.SAVED_FUNCTION_OID;
     }
 
     /// Evaluates a call that [#convertsTids] once for each array, so that the result stays the same object and is hashed.

@@ -24,6 +24,9 @@ public interface RowPositions {
     /// Null unless the position was assigned here and is still kept.
     @Nullable ByteSlice rowAt(Position position);
 
+    /// Keeps all positions, also later ones, until the session ends.
+    default void keepAll() {}
+
     /// Whether no table stores its rows where this row was.
     default boolean isOutdated(ByteSlice tid) {
         return false;

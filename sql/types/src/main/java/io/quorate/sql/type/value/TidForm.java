@@ -34,10 +34,6 @@ final class TidForm extends ValueForm<ByteSlice> {
 
     @Override
     public ByteSlice parse(String text, SessionFormat session) {
-        if (text.isEmpty() || text.equals("\\x")) {
-            // Up to 0.3.0, paging by ctid began with the empty bytea.
-            return Tids.START;
-        }
         Matcher position = POSITION.matcher(text);
         if (position.matches()) {
             long block = Long.parseLong(position.group(1));

@@ -6,15 +6,11 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.tid.RowPositions;
-import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /// The values of `tid`, as bytes. One that names a row version is the row's key and a checksum of its stored value. Any other
 /// is a plain position such as `(12,3)`: a mark and six bytes.
 public final class Tids {
-    /// The internal function that applies [#keyFromClient] to the elements of an array.
-    public static final int KEYS_FUNCTION_OID = -998_004;
-
     /// The internal function that applies [#currentText] or [#currentKey] to a value, or to the elements of an array.
     public static final int SAVED_FUNCTION_OID = -998_023;
 
@@ -46,18 +42,6 @@ public final class Tids {
     /// The key of the row. A plain position stays as it is.
     public static ByteSlice keyOf(ByteSlice tid) {
         return isPosition(tid) ? tid : tid.slice(0, tid.length() - Integer.BYTES);
-    }
-
-    /// The key for bytes that a client compares with `ctid`: a key, or the text of a `tid` that its driver has read as bytes.
-    public static ByteSlice keyFromClient(ByteSlice bytes, SessionFormat session) {
-        if (!bytes.startsWith(POSITION_MARK) || bytes.equals(START)) {
-            return bytes;
-        }
-        ByteSlice tid =
-                new TidForm()
-                        .parse(new String(bytes.toByteArray(), StandardCharsets.UTF_8), session);
-        requireRow(tid);
-        return keyOf(tid);
     }
 
     /// The order of the comparison operators, which [refuse][#requireRow] a row beside a plain position.
@@ -95,6 +79,7 @@ public final class Tids {
     /// Returns a saved key of a row, after [#requireCurrent]. Fewer bytes than any key has, such as the first bound of a range, pass.
     public static ByteSlice currentKey(ByteSlice key, RowPositions positions) {
         if (key.length() > KEY_PREFIX_BYTES) {
+            requireRow(key);
             requireCurrent(key, positions);
         }
         return key;
