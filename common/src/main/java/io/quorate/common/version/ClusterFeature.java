@@ -38,6 +38,7 @@ public enum ClusterFeature {
     OWNED_CHANGES(8, "a record of DROP OWNED and REASSIGN OWNED for FLASHBACK"),
     BACKUP_ORIGIN(8, "a backup that names its cluster"),
     CLIENT_ENCODINGS(8, "a client encoding other than UTF8"),
+    VIEW_DOMAINS(8, "a view that records the domains of its columns"),
     ZONE_PATHS(8, "a catalog without the setting that makes zones paths"),
     LEASED_NODES(8, "a request for the nodes that may hold locks"),
     UNLOGGED_RELATIONS(8, "an unlogged table or sequence"),

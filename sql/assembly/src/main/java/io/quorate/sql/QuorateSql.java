@@ -29,6 +29,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.ddl.legacy.BackgroundUpgrade;
 import io.quorate.sql.ddl.legacy.ComputedDataUpgrade;
 import io.quorate.sql.ddl.legacy.UpgradeSessions;
+import io.quorate.sql.ddl.legacy.ViewDomainsUpgrade;
 import io.quorate.sql.ddl.legacy.ZoneLevelsUpgrade;
 import io.quorate.sql.ddl.online.JobResumer;
 import io.quorate.sql.ddl.region.PlacementCache;
@@ -499,6 +500,9 @@ public final class QuorateSql
         jobs().schedule(new BackgroundUpgrade(schemas, statistics, upgrading));
         jobs().schedule(new ComputedDataUpgrade(schemas, upgrading));
         jobs().schedule(new ZoneLevelsUpgrade(schemas, meta));
+        jobs().schedule(
+                        new ViewDomainsUpgrade(
+                                schemas, services.planning().binder(), locks::isHost));
         jobs().schedule(new JobResumer(schemas, background::resumeIndexJobs));
         jobs().schedule(new VectorIndexJobs(schemas, locks::isHost));
         jobs().schedule(cron);

@@ -6,6 +6,7 @@ import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.RoutineImplementation;
 import io.quorate.sql.function.SettingDependence;
+import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.function.resolve.Calls;
@@ -100,6 +101,12 @@ public record Callee(
                 : List.of();
     }
 
+    /// See [Signature#hidesLocales].
+    public boolean hidesLocales() {
+        return implementation instanceof RoutineImplementation routine
+                && routine.signature().hidesLocales();
+    }
+
     /// Whether it is the operator with this symbol.
     public boolean isOperator(String symbol) {
         return operator != null && operator.symbol().equals(symbol);
@@ -113,6 +120,7 @@ public record Callee(
                 && resultType.equals(that.resultType)
                 && Objects.equals(collation(), that.collation())
                 && domains().equals(that.domains())
+                && hidesLocales() == that.hidesLocales()
                 && Objects.equals(
                         operator == null ? null : operator.symbol(),
                         that.operator == null ? null : that.operator.symbol());

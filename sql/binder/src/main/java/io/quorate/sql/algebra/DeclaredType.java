@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.type.RowTypes;
@@ -34,6 +33,15 @@ public record DeclaredType(
     /// Of an anonymous record, or an array of them, that [#hidesLocale].
     public static final DeclaredType OPAQUE =
             new DeclaredType(0, List.of(), Derivation.DEFAULT, true);
+
+    /// As [#OPAQUE], of a record that dynamic SQL makes in a database whose columns and types have no
+    /// locale. Its fields count as having none either.
+    public static final DeclaredType DYNAMIC =
+            new DeclaredType(
+                    0,
+                    List.of(),
+                    new Derivation(Derivation.Strength.UNDETERMINED, null, null),
+                    true);
 
     public DeclaredType(long domain, List<OutputColumn> fields, Derivation collation) {
         this(domain, fields, collation, false);
@@ -75,9 +83,7 @@ public record DeclaredType(
     }
 
     public static DeclaredType of(RelationColumn column) {
-        return of(
-                column instanceof ColumnDescriptor stored ? stored.domain() : 0,
-                column.collation());
+        return of(column.domain(), column.collation());
     }
 
     /// In a database with a locale, the strings of the catalogs and the type `name` have the collation `"C"`.
@@ -166,6 +172,7 @@ public record DeclaredType(
     /// Whether a value of this type, or a field at any depth, has an ICU collation or another order than its type.
     public boolean hasLocale(SqlType type, Schema schema) {
         return hidesLocale
+                || collation.equals(Derivation.HIDDEN)
                 || Collations.differInOrder(type, collation.result(), null, schema)
                 || fieldsOf(Objects.requireNonNullElse(type.element(), type), schema).stream()
                         .anyMatch(field -> field.declared().hasLocale(field.type(), schema));

@@ -67,7 +67,15 @@ public final class ProcedureCall {
                 columns.get(RESULT).withDeclared(DeclaredType.of(0, call.callee().collation())));
         for (int i = ARGUMENTS; i < columns.size(); i++) {
             long domain = call.callee().domains().get(i - ARGUMENTS);
-            columns.set(i, columns.get(i).withDeclared(DeclaredType.of(domain, null)));
+            boolean isOpaque =
+                    call.callee().hidesLocales() && DeclaredType.isAnonymous(columns.get(i).type());
+            columns.set(
+                    i,
+                    columns.get(i)
+                            .withDeclared(
+                                    isOpaque
+                                            ? DeclaredType.OPAQUE
+                                            : DeclaredType.of(domain, null)));
         }
         return new BoundStatement.BoundQuery(
                 new Rel.Values(types, List.of(row)),

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param type for a domain, its base type
 /// @param domain its [declared oid][DeclaredDomains]
 /// @param fields of a row; empty for other types, and for `record`
-/// @param collation null for the default
+/// @param collation null for the default; see also [#hidingLocales]
 public record BodyType(
         SqlType type, long domain, List<OutputColumn> fields, @Nullable Collation collation) {
     public BodyType(SqlType type, long domain, List<OutputColumn> fields) {
@@ -38,9 +38,21 @@ public record BodyType(
                 : new BodyType(type, domain, fields, newCollation);
     }
 
+    /// Marks an anonymous record, or an array of them, as one whose fields may have collations that
+    /// are not known. Such a type has no collation of its own, so the default one is the mark.
+    public BodyType hidingLocales(boolean hides) {
+        return hides && DeclaredType.isAnonymous(type)
+                ? new BodyType(type, domain, fields, Collation.DEFAULT)
+                : this;
+    }
+
+    public boolean hidesLocales() {
+        return collation != null && DeclaredType.isAnonymous(type);
+    }
+
     /// Without its fields.
     public DeclaredType declared() {
-        return DeclaredType.of(domain, collation);
+        return hidesLocales() ? DeclaredType.OPAQUE : DeclaredType.of(domain, collation);
     }
 
     public static BodyType of(SqlType type) {
@@ -68,6 +80,9 @@ public record BodyType(
         return column.declared().fields().isEmpty() || column.type().isArray()
                 ? of(column.type(), column.declared().domain())
                         .under(column.declared().collation().result())
+                        .hidingLocales(
+                                column.declared().hidesLocale()
+                                        && !column.declared().equals(DeclaredType.DYNAMIC))
                 : new BodyType(column.type(), 0, column.declared().fields());
     }
 }

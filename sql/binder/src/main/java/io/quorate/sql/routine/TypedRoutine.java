@@ -55,7 +55,9 @@ public final class TypedRoutine {
                             parameter.name(),
                             parameter.mode(),
                             typeOf(domains.ofDeclared(parameter.typeOid()), type, schema)
-                                    .under(collation)));
+                                    .under(collation)
+                                    .hidingLocales(
+                                            types.hidesLocales() && parameter.mode().isInput())));
         }
         inputs = parameters.stream().filter(each -> each.mode().isInput()).toList();
         result = typeOf(domains.ofDeclared(descriptor.typeOid()), resultType, schema);

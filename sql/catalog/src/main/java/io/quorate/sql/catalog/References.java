@@ -136,7 +136,8 @@ public final class References {
         ofRowType(view.oid());
         ofRule(view.oid(), view.query());
         for (int i = 0; i < view.columns().size(); i++) {
-            onType(relation(view.oid(), i + 1), view.columns().get(i).type(), 0);
+            ViewDescriptor.ViewColumn column = view.columns().get(i);
+            onType(relation(view.oid(), i + 1), column.type(), column.domain());
         }
         view.triggers().forEach(trigger -> ofTrigger(view.oid(), trigger));
     }

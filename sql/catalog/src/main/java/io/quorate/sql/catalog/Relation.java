@@ -23,8 +23,12 @@ public sealed interface Relation permits TableDescriptor, TablePart, ViewDescrip
     /// The composite type of its rows, which has its oid and name. [Schema#rowTypeOf] tells whether SQL knows that type.
     default TypeDescriptor.CompositeType rowType() {
         List<SqlType.Field> fields = new ArrayList<>();
+        List<TypeDescriptor.FieldDomain> domains = new ArrayList<>();
         for (RelationColumn column : columns()) {
             fields.add(new SqlType.Field(fields.size() + 1, column.name(), column.type()));
+            if (column.domain() != 0) {
+                domains.add(new TypeDescriptor.FieldDomain(fields.size(), column.domain()));
+            }
         }
         return new TypeDescriptor.CompositeType(
                 oid(),
@@ -34,7 +38,7 @@ public sealed interface Relation permits TableDescriptor, TablePart, ViewDescrip
                 fields,
                 fields.size() + 1,
                 oid(),
-                List.of());
+                domains);
     }
 
     /// The relation whose descriptor and locks cover this one: itself, or the table of a partition in shared storage.

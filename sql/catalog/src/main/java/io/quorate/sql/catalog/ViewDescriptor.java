@@ -54,11 +54,24 @@ public record ViewDescriptor(
 
     /// @param updatable whether it is a column of the table that changes through the view are about
     /// @param collation null for the default
+    /// @param domain its [declared oid][DeclaredDomains]; 0 before cluster version 8
     public record ViewColumn(
-            String name, SqlType type, boolean updatable, @Nullable Collation collation)
+            String name,
+            SqlType type,
+            boolean updatable,
+            @Nullable Collation collation,
+            long domain)
             implements RelationColumn {
         public ViewColumn(String name, SqlType type, boolean updatable) {
-            this(name, type, updatable, null);
+            this(name, type, updatable, null, 0);
+        }
+
+        public ViewColumn withType(SqlType newType) {
+            return new ViewColumn(name, newType, updatable, collation, domain);
+        }
+
+        public ViewColumn withDomain(long newDomain) {
+            return new ViewColumn(name, type, updatable, collation, newDomain);
         }
 
         @Override
@@ -70,8 +83,13 @@ public record ViewDescriptor(
             return RecordCopy.of(this)
                     .map(ViewColumn::type, ids::type)
                     .map(ViewColumn::collation, ids::collation)
+                    .map(ViewColumn::domain, ids::id)
                     .build();
         }
+    }
+
+    public boolean hasDomains() {
+        return columns.stream().anyMatch(column -> column.domain() != 0);
     }
 
     /// Open to changes of those columns that say so.
@@ -127,7 +145,8 @@ public record ViewDescriptor(
                                     null,
                                     ColumnDescriptor.Identity.NONE,
                                     null)
-                            .withCollation(column.collation()));
+                            .withCollation(column.collation())
+                            .withDomain(column.domain()));
         }
         return new TableDraft(oid, schema, name)
                 .columns(all)

@@ -24,7 +24,7 @@ class ObjectFormatTest {
         "TYPE, 701008660",
         "TABLE, 1182148974",
         "SEQUENCE, 3741695771",
-        "VIEW, 799788100",
+        "VIEW, 1477479506",
         "ROUTINE, 2374493605",
         "COLLATION, 3123922983"
     })

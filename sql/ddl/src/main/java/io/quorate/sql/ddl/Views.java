@@ -2,9 +2,11 @@ package io.quorate.sql.ddl;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.DefinitionBinder.BoundView;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
@@ -12,6 +14,7 @@ import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
+import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -149,7 +152,8 @@ final class Views {
                         to,
                         columns.get(index).type(),
                         columns.get(index).updatable(),
-                        columns.get(index).collation()));
+                        columns.get(index).collation(),
+                        columns.get(index).domain()));
         session.changes().put(view.withColumns(columns));
     }
 
@@ -252,7 +256,11 @@ final class Views {
             ViewColumn column = view.columns().get(i);
             columns.add(
                     new ViewColumn(
-                            column.name(), column.type(), updatable.get(i), column.collation()));
+                            column.name(),
+                            column.type(),
+                            updatable.get(i),
+                            column.collation(),
+                            column.domain()));
         }
         return view.withUpdatable(columns);
     }
@@ -295,6 +303,8 @@ final class Views {
                         ErrorCode.INVALID_TABLE_DEFINITION,
                         "column \"" + name + "\" has pseudo-type " + output.type().format());
             }
+            TypeResolver.refuseTemporary(
+                    output.type(), session.changes().known(), statement.position());
             Derivation collation = output.declared().collation();
             if (!collation.isDetermined()) {
                 throw Derivation.undetermined("view column \"" + name + "\"");
@@ -304,7 +314,10 @@ final class Views {
                             name,
                             output.type(),
                             false,
-                            ColumnCollations.derived(collation, output.type(), session)));
+                            ColumnCollations.derived(collation, output.type(), session),
+                            session.changes().allows(ClusterFeature.VIEW_DOMAINS)
+                                    ? output.declared().domain()
+                                    : 0));
         }
         return columns;
     }
@@ -360,15 +373,15 @@ final class Views {
                     now.type().equals(old.type().withTypmod(-1))
                             || (now.type().isArray()
                                     && old.type().equals(now.type().withTypmod(-1)));
-            if (!old.type().equals(now.type()) && !refined) {
+            if ((!old.type().equals(now.type()) && !refined) || old.domain() != now.domain()) {
                 throw new QuorateException(
                         ErrorCode.INVALID_TABLE_DEFINITION,
                         "cannot change data type of view column \""
                                 + old.name()
                                 + "\" from "
-                                + old.type().format()
+                                + typeOf(old, schema)
                                 + " to "
-                                + now.type().format());
+                                + typeOf(now, schema));
             }
             if (Collations.differInOrder(old.type(), old.collation(), now.collation(), schema)) {
                 throw new QuorateException(
@@ -380,5 +393,11 @@ final class Views {
                                         Collations.describe(now.collation(), schema).name()));
             }
         }
+    }
+
+    private static String typeOf(ViewColumn column, Schema schema) {
+        return column.domain() == 0
+                ? column.type().format()
+                : RoutineTypes.format(column.domain(), schema, List.of(Schema.PUBLIC));
     }
 }

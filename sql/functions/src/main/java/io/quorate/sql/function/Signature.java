@@ -13,19 +13,20 @@ import org.jspecify.annotations.Nullable;
 /// @param domains for each argument of a user's routine, the oid of its domain or 0; empty if none is known
 /// @param classes those of the call's regular expressions or case mapping
 /// @param revision which of the function's [variants][Revisions] is called
+/// @param hidesLocales whether the fields of an anonymous record among the arguments have locales
 public record Signature(
         List<SqlType> argumentTypes,
         SqlType resultType,
         @Nullable Collation collation,
         List<Long> domains,
         CharClasses classes,
-        Revision revision) {
+        Revision revision, boolean hidesLocales) {
     public Signature(
             List<SqlType> argumentTypes,
             SqlType resultType,
             @Nullable Collation collation,
             List<Long> domains) {
-        this(argumentTypes, resultType, collation, domains, CharClasses.DEFAULT, Revision.ORIGINAL);
+        this(argumentTypes, resultType, collation, domains, CharClasses.DEFAULT, Revision.ORIGINAL, false);
     }
 
     public Signature(
@@ -38,10 +39,11 @@ public record Signature(
     }
 
     public Signature with(CharClasses newClasses) {
-        return new Signature(argumentTypes, resultType, collation, domains, newClasses, revision);
-    }
+        return new Signature(argumentTypes, resultType, collation, domains, newClasses, revision, hidesLocales); }
+
+ public Signature hidingLocales(boolean hides) { return new Signature(argumentTypes, resultType, collation, domains, classes, revision, hides); }
 
     Signature with(Revision newRevision) {
-        return new Signature(argumentTypes, resultType, collation, domains, classes, newRevision);
+        return new Signature(argumentTypes, resultType, collation, domains, classes, newRevision, hidesLocales);
     }
 }

@@ -18,6 +18,8 @@ import io.quorate.sql.plpgsql.syntax.Slot;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.Derivation;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.List;
@@ -278,13 +280,27 @@ final class Activation implements Variables, AutoCloseable {
             shapes[index] =
                     source.fields().size() == record.size() && !record.isEmpty()
                             ? source
-                            : new BodyType(SqlType.RECORD, 0, Conversion.fieldsOf(record));
+                            : new BodyType(SqlType.RECORD, 0, fieldsOf(record, source));
         } else {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "input of anonymous composite types is not implemented");
         }
         store(index, value);
+    }
+
+    private static List<OutputColumn> fieldsOf(List<?> record, BodyType source) {
+        List<OutputColumn> fields = Conversion.fieldsOf(record);
+        if (source.hidesLocales()) {
+            fields.replaceAll(field ->
+                    field.withDeclared(
+                            DeclaredType.isAnonymous(field.type())
+                                    ? DeclaredType.OPAQUE
+                                    : Collation.appliesTo(field.type())
+                                            ? DeclaredType.PLAIN.withCollation(Derivation.HIDDEN)
+                                            : DeclaredType.PLAIN));
+        }
+        return fields;
     }
 
     /// Gives a row to one row variable, or its values to several variables.

@@ -2,6 +2,7 @@ package io.quorate.sql.plpgsql;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.plpgsql.syntax.Command;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ArrayParts {
     private final SqlArray array;
     private final SqlType partType;
+    private final DeclaredType declared;
     private final int[] lengths;
     private final int[] lowerBounds;
     private int next;
@@ -34,6 +36,7 @@ final class ArrayParts {
             throw mismatch("FOREACH expression must yield an array, not type " + type.format());
         }
         array = given;
+        declared = activation.lastType().hidesLocales() ? DeclaredType.OPAQUE : DeclaredType.PLAIN;
         int slice = loop.slice();
         if (slice > array.dimensions()) {
             throw new QuorateException(
@@ -62,7 +65,7 @@ final class ArrayParts {
     }
 
     List<OutputColumn> columns() {
-        return List.of(OutputColumn.computed("", partType));
+        return List.of(OutputColumn.computed("", partType).withDeclared(declared));
     }
 
     /// A row with the next part; null after the last.

@@ -77,10 +77,7 @@ final class Rounds {
                             List.of(new Names.Found(cursor.record(), null)), columns, row);
             case Command.ForEach each ->
                     ArrayParts.assign(
-                            activation,
-                            each.targets(),
-                            row[0],
-                            BodyType.of(columns.getFirst().type()));
+                            activation, each.targets(), row[0], BodyType.of(columns.getFirst()));
         }
         return true;
     }

@@ -223,7 +223,7 @@ final class CompoundBinder {
                                     + " ARRAY[]::integer[].");
         }
         List<Expr> elements = common(array.elements(), "ARRAY");
-        new Domains(expressions.binding()).declareArray(array, array.elements());
+        new Domains(expressions.binding()).declareArray(array, array.elements(), coercer.rules());
         SqlType element = typeOf(elements);
         SqlType type = element.kind() == TypeKind.ARRAY ? element : SqlType.arrayOf(element);
         if (type == null) {
@@ -245,7 +245,7 @@ final class CompoundBinder {
                 query,
                 binding.declaredType(query.query())
                         .withoutStructure(element, binding.context().schema()));
-        new Domains(binding).declareArray(query, List.of(query.query()));
+        new Domains(binding).declareArray(query, List.of(query.query()), coercer.rules());
         SqlType type = element.kind() == TypeKind.ARRAY ? element : SqlType.arrayOf(element);
         if (type == null) {
             throw Errors.error(

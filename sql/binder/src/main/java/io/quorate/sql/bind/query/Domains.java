@@ -9,6 +9,8 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.bind.resolve.UserCasts;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.DeclaredParameters;
@@ -81,12 +83,22 @@ public final class Domains {
     }
 
     /// Declares an array to be of the domain that all its elements have.
-    void declareArray(Expression array, List<? extends Node> elements) {
+    void declareArray(Expression array, List<? extends Node> elements, UserCasts rules) {
         long domain = binding.declaredType(elements.getFirst()).domain();
         if (domain != 0
                 && elements.stream()
                         .allMatch(each -> binding.declaredType(each).domain() == domain)) {
+            refuseArrayOf(domain, rules, array.position());
             declare(array, PolymorphicDomains.arrayOf(domain, binding.context().schema()));
+        }
+    }
+
+    /// Throws 0A000 for an array whose elements are of a domain over an array. They would become a
+    /// further dimension, as they still do in a stored definition.
+    void refuseArrayOf(long element, UserCasts rules, int position) {
+        DomainType domain = binding.context().schema().domain(element);
+        if (domain != null && domain.type().isArray() && !rules.readsStoredText()) {
+            throw TypeBinder.arrayOfArrayDomain(position);
         }
     }
 
@@ -155,6 +167,17 @@ public final class Domains {
         return checked(value, declared, partChecks(value, declared));
     }
 
+    /// Checks each field of an anonymous record against a declared type.
+    Expr checkedFields(Expr record, List<Long> declared) {
+        List<DeclaredDomains.Part> parts = new ArrayList<>();
+        for (SqlType.Field field : record.type().fields()) {
+            parts.add(
+                    new DeclaredDomains.Part(
+                            parts.size(), field.type(), declared.get(parts.size())));
+        }
+        return checked(record, 0, checksOf(parts));
+    }
+
     /// Checks only the domains of the nested parts on a path. The other parts of a variable may still lack their values.
     public Expr checkedAlong(Expr value, long declared, List<DeclaredDomains.Part> path) {
         List<PartCheck> parts = List.of();
@@ -201,6 +224,10 @@ public final class Domains {
                 || (value instanceof Expr.Constant constant && constant.value() == null)) {
             return List.of();
         }
+        return checksOf(parts);
+    }
+
+    private List<PartCheck> checksOf(List<DeclaredDomains.Part> parts) {
         List<PartCheck> checks = new ArrayList<>(0);
         for (DeclaredDomains.Part part : parts) {
             Expr check = checked(new Expr.ColumnRef(0, part.type()), part.declared());

@@ -373,6 +373,10 @@ public final class ExpressionBinder {
                             ? castTo(type, each, position)
                             : bind(each));
         }
+        for (Expression each : array.elements()) {
+            new Domains(binding)
+                    .refuseArrayOf(binding.declaredType(each).domain(), coercer.rules(), position);
+        }
         SqlType target =
                 elements.stream().anyMatch(each -> isSubarray(each, element, position))
                         ? type

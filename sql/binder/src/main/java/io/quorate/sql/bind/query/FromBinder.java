@@ -26,7 +26,6 @@ import io.quorate.sql.bind.scope.RowLocks.Lock;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -490,7 +489,7 @@ public final class FromBinder {
     /// older release gave other types.
     private SqlType rowTypeOf(Relation relation, Scope.Table names) {
         TypeDescriptor.CompositeType row = binding.context().schema().rowTypeOf(relation);
-        if (row == null || Schema.isTemporary(relation.schema())) {
+        if (row == null) {
             return SqlType.RECORD;
         }
         for (int i = 0; i < row.fields().size(); i++) {

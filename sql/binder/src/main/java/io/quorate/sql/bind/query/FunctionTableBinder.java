@@ -2,6 +2,7 @@ package io.quorate.sql.bind.query;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
@@ -13,6 +14,7 @@ import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.resolve.OutputNames;
 import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.bind.resolve.UserFunctions;
 import io.quorate.sql.bind.routine.InlinedTable;
 import io.quorate.sql.bind.routine.RoutineCalls;
 import io.quorate.sql.bind.scope.Binding;
@@ -23,10 +25,13 @@ import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.reference.BoundSql;
+import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.SqlFunction;
+import io.quorate.sql.function.json.JsonFields;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -102,7 +107,14 @@ final class FunctionTableBinder {
                 continue;
             }
             if (!function.columns().isEmpty()) {
-                addDefined(function.columns(), row, expressions, values, columns);
+                addDefined(
+                        function.columns(),
+                        row,
+                        !(unchecked instanceof Expr.Call each
+                                && JsonFields.readsDefinedColumns(each.callee().name())),
+                        expressions,
+                        values,
+                        columns);
                 continue;
             }
             List<RowTypes.Field> fields = RowTypes.fieldsOf(call.type());
@@ -232,7 +244,8 @@ final class FunctionTableBinder {
         }
         if (!undefined
                 || !(call instanceof Expr.Call routine)
-                || !routine.callee().isUserDefined()) {
+                || !(routine.callee().isUserDefined()
+                        || JsonFields.readsDefinedColumns(routine.callee().name()))) {
             return call;
         }
         List<SqlType.Field> fields = new ArrayList<>();
@@ -243,13 +256,35 @@ final class FunctionTableBinder {
                             column.name().text(),
                             expressions.type(column.type())));
         }
-        return RoutineCalls.returning(routine, fields, binding.context().schema());
+        if (routine.callee().isUserDefined()) {
+            return RoutineCalls.returning(routine, fields, binding.context().schema());
+        }
+        Signature signature =
+                new Signature(routine.callee().argumentTypes(), RoutineTypes.record(fields));
+        return new Domains(binding)
+                .checkedFields(
+                        new Expr.Call(
+                                Callee.of(
+                                        UserFunctions.resolve(
+                                                routine.callee().oid(), signature, binding)),
+                                routine.children()),
+                        function.columns().stream()
+                                .map(column -> domainOf(column.type()))
+                                .toList());
+    }
+
+    private long domainOf(TypeName written) {
+        return DeclaredDomains.oidOf(
+                TypeBinder.made(written, binding.context()), written.isArray());
     }
 
     /// Adds the columns of a column definition list.
+    ///
+    /// @param isUnchecked whether the function leaves the domains to its caller
     private void addDefined(
             List<TableExpression.ColumnType> definitions,
             Expr row,
+            boolean isUnchecked,
             ExpressionBinder expressions,
             List<Expr> values,
             List<OutputColumn> columns) {
@@ -261,16 +296,16 @@ final class FunctionTableBinder {
         List<Expr> defined = FieldAccess.defined(row, fields);
         for (int i = 0; i < fields.size(); i++) {
             OutputColumn column = OutputColumn.computed(fields.get(i).name(), fields.get(i).type());
-            TypeName written = definitions.get(i).type();
-            long domain =
-                    DeclaredDomains.oidOf(
-                            TypeBinder.made(written, binding.context()), written.isArray());
+            long domain = domainOf(definitions.get(i).type());
             QualifiedName name = definitions.get(i).collation();
             Collation collation =
                     name == null
                             ? DeclaredDomains.collationOf(domain, binding.context().schema())
                             : new Derivations(binding).named(name, column.type());
-            values.add(new Domains(binding).checked(defined.get(i), domain));
+            values.add(
+                    isUnchecked
+                            ? new Domains(binding).checked(defined.get(i), domain)
+                            : defined.get(i));
             columns.add(column.withDeclared(DeclaredType.of(domain, collation)));
         }
     }

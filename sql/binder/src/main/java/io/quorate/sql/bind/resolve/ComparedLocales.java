@@ -69,6 +69,7 @@ public record ComparedLocales(Binding binding) {
                         .orElseThrow();
         boolean comparesBytes =
                 isEquality
+                        && !(all.equals(Derivation.HIDDEN) && hasNondeterministic())
                         && Collation.equalityOf(all.collation()) == null
                         && Collation.equalityOf(all.rival()) == null;
         return comparesBytes
@@ -79,10 +80,7 @@ public record ComparedLocales(Binding binding) {
     private ValueLocales ofRows(List<Side> sides, boolean isEquality, int position) {
         List<List<Side>> byField = new ArrayList<>();
         for (Side side : sides) {
-            if (side.declared().hidesLocale()
-                    && (!isEquality
-                            || schema().collations().stream()
-                                    .anyMatch(CollationDescriptor::isNondeterministic))) {
+            if (side.declared().hidesLocale() && (!isEquality || hasNondeterministic())) {
                 throw Errors.unsupported(
                                 (isEquality ? "comparing" : "ordering")
                                         + " records whose fields have unknown collations",
@@ -106,6 +104,10 @@ public record ComparedLocales(Binding binding) {
                         isEquality || !byField.isEmpty() ? null : schema().defaultLocale(),
                         byField.stream().map(field -> find(field, isEquality, position)).toList());
         return locales.isEmpty() ? ValueLocales.NONE : locales;
+    }
+
+    private boolean hasNondeterministic() {
+        return schema().collations().stream().anyMatch(CollationDescriptor::isNondeterministic);
     }
 
     private Schema schema() {

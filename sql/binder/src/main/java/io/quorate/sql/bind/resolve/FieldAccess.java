@@ -12,7 +12,6 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.Volatility;
-import io.quorate.sql.function.json.JsonFields;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -109,8 +108,7 @@ public final class FieldAccess {
                                         field));
     }
 
-    /// The columns of a column definition list: the members of a JSON object by name, as `json_to_record`
-    /// returns it, or the fields of a record by position.
+    /// The columns of a column definition list, which are the fields of a record by position.
     public static List<Expr> defined(Expr value, List<RowTypes.Field> fields) {
         if (value instanceof Expr.Row row && fields.equals(RowTypes.fieldsOf(row.type()))) {
             return row.fields();
@@ -118,15 +116,15 @@ public final class FieldAccess {
         List<Expr> all = new ArrayList<>();
         for (RowTypes.Field field : fields) {
             int index = all.size();
-            Implementation member = JsonFields.field(field.name(), field.type());
+
             all.add(
                     field(
                             value,
                             index,
                             field,
-                            (context, values) -> {
+                            (_, values) -> {
                                 if (!(values[0] instanceof List<?> record)) {
-                                    return member.call(context, values);
+                                    return null;
                                 }
                                 if (record.size() != fields.size()) {
                                     throw mismatch(

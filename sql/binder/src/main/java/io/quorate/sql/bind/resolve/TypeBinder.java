@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.resolve;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.Relation;
@@ -69,7 +70,7 @@ public final class TypeBinder {
                         : null;
         TypeDescriptor made = type == null && context != null ? made(name, context) : null;
         if (made instanceof TypeDescriptor.DomainType && name.isArray() && made.type().isArray()) {
-            throw Errors.unsupported("an array of a domain over an array", name.position());
+            throw arrayOfArrayDomain(name.position());
         }
         if (made != null && ExtensionTypes.takesModifier(made.oid())) {
             type =
@@ -93,6 +94,12 @@ public final class TypeBinder {
                     name.position());
         }
         return type;
+    }
+
+    public static QuorateException arrayOfArrayDomain(int position) {
+        return Errors.unsupported("an array of a domain over an array", position)
+                .withHint(
+                        "Cast the values to their base type, which gives an array with one more dimension.");
     }
 
     /// The type of a relation's rows, which goes by the relation's name and oid.

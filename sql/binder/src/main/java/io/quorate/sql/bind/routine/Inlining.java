@@ -68,22 +68,32 @@ public final class Inlining {
                         ? new Expr.Coalesce(List.of(value), call.type())
                         : value,
                 body,
-                call);
+                call,
+                place);
     }
 
     /// Keeps the arguments that the body ignores in dead branches, which the optimizer removes. Until then their columns
     /// decide to which query an aggregate belongs, and which expression of GROUP BY the call matches.
-    private static Expr withUnusedArguments(Expr value, Expr body, Expr.Call call) {
+    private static Expr withUnusedArguments(Expr value, Expr body, Expr.Call call, Place place) {
         BitSet used = Exprs.slots(body);
         Expr result = value;
         for (int i = 0; i < call.children().size(); i++) {
             Expr argument = call.children().get(i);
-            if (!used.get(i)
-                    && !(argument instanceof Expr.Constant || argument instanceof Expr.Parameter)) {
+            if (used.get(i)
+                    ? !place.isDefinition() && losesLevel(argument, value)
+                    : !(argument instanceof Expr.Constant || argument instanceof Expr.Parameter)) {
                 result = Exprs.withUnused(result, argument);
             }
         }
         return result;
+    }
+
+    /// Whether the fields that the body ignores have the only columns of this query, or of outer ones.
+    private static boolean losesLevel(Expr argument, Expr value) {
+        return !Exprs.any(value, Expr.ColumnRef.class::isInstance)
+                && (Exprs.any(argument, Expr.ColumnRef.class::isInstance)
+                        || (Exprs.any(argument, Expr.Correlated.class::isInstance)
+                                && !Exprs.any(value, Expr.Correlated.class::isInstance)));
     }
 
     /// Whether the call stays to check EXECUTE. In a definition nothing else does, and a query must spell an index expression

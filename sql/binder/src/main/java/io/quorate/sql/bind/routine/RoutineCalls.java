@@ -353,13 +353,19 @@ public final class RoutineCalls {
         UnaryOperator<SqlType> actual =
                 Overloads.actualTypes(
                         declared, arranged.stream().map(Expr::type).toList(), coercer.rules());
-        PolymorphicDomains polymorphic = polymorphicDomains(routine, match, written);
+        PolymorphicDomains polymorphic = polymorphicDomains(match, written);
         List<Expr> values = new ArrayList<>();
         for (int i = 0; i < arranged.size(); i++) {
+            SqlType own = arranged.get(i).type();
+            // A parameter of type record gets the collations of a row's fields with the row's type.
+            boolean keepsType =
+                    declared.get(i).sameTypeAs(SqlType.RECORD)
+                            && own.hasKnownFields()
+                            && DeclaredType.PLAIN.hasLocale(own, schema);
             Expr value =
                     coercer.to(
                             arranged.get(i),
-                            actual.apply(declared.get(i)),
+                            keepsType ? own : actual.apply(declared.get(i)),
                             CastContext.ASSIGNMENT,
                             call.position());
             long taken = Coercer.isUnknown(arranged.get(i)) ? polymorphic.of(declared.get(i)) : 0;
@@ -398,10 +404,11 @@ public final class RoutineCalls {
         }
         Signature signature =
                 new Signature(
-                        List.copyOf(types),
-                        RoutineTypes.result(routine, schema, actual).withTypmod(-1),
-                        collationOf(domains),
-                        routine.inputTypes().stream().map(polymorphic::ofDeclared).toList());
+                                List.copyOf(types),
+                                RoutineTypes.result(routine, schema, actual).withTypmod(-1),
+                                collationOf(domains),
+                                routine.inputTypes().stream().map(polymorphic::ofDeclared).toList())
+                        .hidingLocales(passesHiddenLocales(given));
         long domain = polymorphic.ofDeclared(routine.typeOid());
         if (domain != 0) {
             boolean derives = types.stream().anyMatch(Collation::appliesTo);
@@ -423,11 +430,9 @@ public final class RoutineCalls {
                 arguments);
     }
 
-    /// The steps of an aggregate work on base types, so it gets no domains.
-    private PolymorphicDomains polymorphicDomains(
-            RoutineDescriptor routine, Overloads.Match match, WrittenArguments written) {
+    private PolymorphicDomains polymorphicDomains(Overloads.Match match, WrittenArguments written) {
         PolymorphicDomains found = new PolymorphicDomains(schema);
-        for (int i = 0; routine.kind() != Kind.AGGREGATE && i < call.arguments().size(); i++) {
+        for (int i = 0; i < call.arguments().size(); i++) {
             if (!written.types().get(i).sameTypeAs(SqlType.UNKNOWN)) {
                 found.add(
                         match.types().get(i),
@@ -437,6 +442,18 @@ public final class RoutineCalls {
         return found;
     }
 
+    private boolean passesHiddenLocales(List<Expr> given) {
+        for (int i = 0; i < call.arguments().size(); i++) {
+            SqlType type = given.get(i).type();
+            if (DeclaredType.isAnonymous(type)
+                    && binding.declaredType(call.arguments().get(i).value())
+                            .hasLocale(type, schema)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Only the body knows the fields, and only when it runs.
     private DeclaredType anonymousResult(RoutineDescriptor routine, List<Expr> given) {
         boolean takesLocale =
@@ -444,9 +461,7 @@ public final class RoutineCalls {
                         || call.arguments().stream()
                                 .map(each -> binding.declaredType(each.value()))
                                 .anyMatch(each -> each.hasLocale(SqlType.RECORD, schema));
-        return takesLocale || RoutineLocales.mayUseLocale(routine, schema)
-                ? DeclaredType.OPAQUE
-                : DeclaredType.PLAIN;
+        return takesLocale ? DeclaredType.OPAQUE : RoutineLocales.ofResult(routine, schema);
     }
 
     /// A polymorphic output has the collation of the call, and any other that of its type.
@@ -526,10 +541,11 @@ public final class RoutineCalls {
                         UserFunctions.of(
                                 routine,
                                 new Signature(
-                                        call.callee().argumentTypes(),
-                                        RoutineTypes.record(fields),
-                                        call.callee().collation(),
-                                        call.callee().domains()))),
+                                                call.callee().argumentTypes(),
+                                                RoutineTypes.record(fields),
+                                                call.callee().collation(),
+                                                call.callee().domains())
+                                        .hidingLocales(call.callee().hidesLocales()))),
                 call.children());
     }
 }

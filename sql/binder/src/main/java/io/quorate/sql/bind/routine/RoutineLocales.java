@@ -24,18 +24,25 @@ final class RoutineLocales {
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_]+");
 
     /// Dynamic SQL and cursors can read anything.
-    private static final List<String> KEYWORDS = List.of("collate", "execute", "fetch");
+    private static final List<String> DYNAMIC = List.of("execute", "fetch");
 
     private final Schema schema;
     private final Set<String> words = new HashSet<>();
+
+    private boolean readsAnything;
 
     private RoutineLocales(Schema schema) {
         this.schema = schema;
     }
 
-    /// False if neither it nor a routine that it may call names anything with such a collation.
-    static boolean mayUseLocale(RoutineDescriptor routine, Schema schema) {
-        return new RoutineLocales(schema).reachesLocale(routine);
+    /// Returns the declared type of an anonymous record that the routine returns. It is plain if neither
+    /// the routine nor one that it may call names anything with such a collation.
+    static DeclaredType ofResult(RoutineDescriptor routine, Schema schema) {
+        RoutineLocales search = new RoutineLocales(schema);
+        if (search.reachesLocale(routine)) {
+            return DeclaredType.OPAQUE;
+        }
+        return search.readsAnything ? DeclaredType.DYNAMIC : DeclaredType.PLAIN;
     }
 
     private boolean reachesLocale(RoutineDescriptor first) {
@@ -53,7 +60,8 @@ final class RoutineLocales {
                 }
             }
         }
-        return KEYWORDS.stream().anyMatch(words::contains)
+        readsAnything = DYNAMIC.stream().anyMatch(words::contains);
+        return words.contains("collate")
                 || schema.types().stream().anyMatch(this::isNamedWithLocale)
                 || Stream.<Collection<? extends Relation>>of(
                                 schema.tables(), schema.parts(), schema.views())
@@ -105,7 +113,9 @@ final class RoutineLocales {
 
     private boolean isNamed(String name, long oid) {
         Cancellation.step();
-        return words.contains(Long.toString(oid)) || words.containsAll(wordsOf(name));
+        return readsAnything
+                || words.contains(Long.toString(oid))
+                || words.containsAll(wordsOf(name));
     }
 
     private static List<String> wordsOf(String text) {

@@ -1,9 +1,11 @@
 package io.quorate.sql.bind.routine;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.UserFunctions;
 import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.collation.Collations;
@@ -64,11 +66,16 @@ final class UserAggregate implements Accumulator {
         List<SqlType> all =
                 Stream.concat(Stream.of(stateType), signature.argumentTypes().stream()).toList();
         List<SqlType> ofFinal = aggregation.hasFinalExtra() ? all : List.of(stateType);
+        long stateDomain =
+                PolymorphicDomains.of(routine, signature, binding.context().schema())
+                        .ofDeclared(aggregation.typeOid());
+        List<Long> domains =
+                Stream.concat(Stream.of(stateDomain), signature.domains().stream()).toList();
         Steps steps =
                 new Steps(
                         UserFunctions.resolve(
                                 aggregation.transitionFunction(),
-                                new Signature(all, stateType, signature.collation()),
+                                new Signature(all, stateType, signature.collation(), domains),
                                 binding),
                         aggregation.finalFunction() == 0
                                 ? null
@@ -77,18 +84,29 @@ final class UserAggregate implements Accumulator {
                                         new Signature(
                                                 ofFinal,
                                                 signature.resultType(),
-                                                signature.collation()),
+                                                signature.collation(),
+                                                domains.subList(0, ofFinal.size())),
                                         binding),
                         ofFinal.size(),
                         stateType,
                         aggregation.initial());
-        // The name tells calls under different locales apart.
+        // The name tells calls with different locales or domains apart.
+        boolean takesDomain =
+                !signature
+                        .domains()
+                        .equals(
+                                routine.inputTypes().stream()
+                                        .map(oid ->
+                                                DeclaredDomains.oidOf(
+                                                        oid, binding.context().schema()))
+                                        .toList());
         String rules = rulesOf(signature.collation(), binding);
         AggregateFunction function =
                 new AggregateFunction(
                         (int) routine.oid(),
                         UserFunctions.qualifiedName(routine)
-                                + (rules.equals(rulesOf(null, binding)) ? "" : "@" + rules),
+                                + (rules.equals(rulesOf(null, binding)) ? "" : "@" + rules)
+                                + (takesDomain ? "@" + signature.domains() : ""),
                         signature.argumentTypes(),
                         false,
                         signature.resultType(),

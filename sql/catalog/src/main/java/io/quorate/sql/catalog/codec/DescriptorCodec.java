@@ -86,6 +86,9 @@ public final class DescriptorCodec {
     /// Of an unlogged table or sequence, from cluster version 8 on.
     private static final int WITH_UNLOGGED = 27;
 
+    /// Of a view whose columns have domains, from cluster version 8 on.
+    private static final int WITH_VIEW_DOMAINS = 28;
+
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
 
@@ -359,7 +362,11 @@ public final class DescriptorCodec {
 
     public static ByteSlice write(ViewDescriptor view) {
         ByteWriter out = new ByteWriter(256);
-        out.putByte(view.triggers().isEmpty() ? VERSION : WITH_TRIGGERS);
+        int version =
+                view.hasDomains()
+                        ? WITH_VIEW_DOMAINS
+                        : view.triggers().isEmpty() ? VERSION : WITH_TRIGGERS;
+        out.putByte(version);
         out.putVarLong(view.oid());
         out.putString(view.schema());
         out.putString(view.name());
@@ -370,13 +377,16 @@ public final class DescriptorCodec {
                     to.putString(column.name());
                     writeType(column.type(), to);
                     CollationCodec.writeFlagged(column.updatable() ? 1 : 0, column.collation(), to);
+                    if (version >= WITH_VIEW_DOMAINS) {
+                        to.putVarLong(column.domain());
+                    }
                 });
         PartCodecs.QUERY.write(view.query(), out);
         PartCodecs.CHECK_OPTION.write(view.checkOption(), out);
         out.putBoolean(view.updatable());
         out.putBoolean(view.isSecurityBarrier());
         out.putBoolean(view.isSecurityInvoker());
-        if (!view.triggers().isEmpty()) {
+        if (version >= WITH_TRIGGERS) {
             PartCodecs.TRIGGERS.write(view.triggers(), out);
         }
         return out.toSlice();
@@ -405,7 +415,12 @@ public final class DescriptorCodec {
             return new ViewColumn(name, type, false);
         }
         CollationCodec.Flagged updatable = CollationCodec.readFlagged(in);
-        return new ViewColumn(name, type, updatable.value() != 0, updatable.collation());
+        return new ViewColumn(
+                name,
+                type,
+                updatable.value() != 0,
+                updatable.collation(),
+                version >= WITH_VIEW_DOMAINS ? in.getVarLong() : 0);
     }
 
     public static ByteSlice write(CommentTarget target, String text) {
@@ -484,12 +499,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_UNLOGGED) {
+        if (version < 1 || version > WITH_VIEW_DOMAINS) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_UNLOGGED);
+                            + WITH_VIEW_DOMAINS);
         }
         return version;
     }

@@ -16,4 +16,9 @@ public interface RelationColumn {
     default @Nullable Collation collation() {
         return null;
     }
+
+    /// The oid of its domain, or of the array type of its domain; 0 for none.
+    default long domain() {
+        return 0;
+    }
 }

@@ -143,14 +143,8 @@ final class NarrowColumns {
             return;
         }
         List<ViewColumn> columns = new ArrayList<>(view.columns());
-        columns.replaceAll(each ->
-                narrow.contains(each)
-                        ? new ViewColumn(
-                                each.name(),
-                                each.type().withTypmod(-1),
-                                each.updatable(),
-                                each.collation())
-                        : each);
+        columns.replaceAll(
+                each -> narrow.contains(each) ? each.withType(each.type().withTypmod(-1)) : each);
         ViewDescriptor after = view.withColumns(columns);
         session.changes().put(after);
         EmbeddedTypes.updateUsers(after.rowType(), session);

@@ -47,8 +47,7 @@ public final class TypeResolver {
             return resolve(written);
         }
         if (Schema.isTemporary(made.schema())) {
-            throw DdlErrors.unsupported(
-                    "the row type of a temporary table here", written.position());
+            throw temporaryRowType(written.position());
         }
         SqlType type =
                 ExtensionTypes.takesModifier(made.oid())
@@ -61,6 +60,19 @@ public final class TypeResolver {
             throw DdlErrors.unsupported("an array of a domain over an array", written.position());
         }
         return Check.present(SqlType.arrayOf(type), "an enum has a type of arrays");
+    }
+
+    /// Throws 0A000 for the row type of a temporary relation, or an array of it.
+    public static void refuseTemporary(SqlType type, Schema schema, int position) {
+        TypeDescriptor row = schema.rowType(Objects.requireNonNullElse(type.element(), type).oid());
+        if (row != null && Schema.isTemporary(row.schema())) {
+            throw temporaryRowType(position);
+        }
+    }
+
+    private static QuorateException temporaryRowType(int position) {
+        return DdlErrors.unsupported("the row type of a temporary table here", position)
+                .withHint("Create a composite type with the same columns, and use that.");
     }
 
     /// A built-in type.

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.store.CatalogEdits;
 import io.quorate.sql.catalog.store.CatalogStore;
@@ -97,6 +98,10 @@ public final class CatalogOverlay {
         change(
                 working.databaseOfTable(table.oid(), Catalog.SHARED),
                 objects -> objects.with(table));
+    }
+
+    public void put(long database, ViewDescriptor view) {
+        change(database, objects -> objects.with(view));
     }
 
     /// Replaces a database that exists.

@@ -63,12 +63,7 @@ public final class EmbeddedTypes {
         }
         for (ViewDescriptor view : changes.known().referrersOf(changed, ViewDescriptor.class)) {
             List<ViewColumn> columns = new ArrayList<>(view.columns());
-            columns.replaceAll(column ->
-                    new ViewColumn(
-                            column.name(),
-                            substituted(column.type(), type, type),
-                            column.updatable(),
-                            column.collation()));
+            columns.replaceAll(column -> column.withType(substituted(column.type(), type, type)));
             if (!columns.equals(view.columns())) {
                 changes.put(view.withColumns(columns));
             }

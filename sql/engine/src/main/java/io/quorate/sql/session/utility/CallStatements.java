@@ -117,16 +117,19 @@ final class CallStatements {
         }
         Signature signature =
                 new Signature(
-                        columns.stream()
-                                .skip(ProcedureCall.ARGUMENTS)
-                                .map(OutputColumn::type)
-                                .toList(),
-                        columns.get(ProcedureCall.RESULT).type(),
-                        columns.get(ProcedureCall.RESULT).declared().collation().result(),
-                        columns.stream()
-                                .skip(ProcedureCall.ARGUMENTS)
-                                .map(column -> column.declared().domain())
-                                .toList());
+                                columns.stream()
+                                        .skip(ProcedureCall.ARGUMENTS)
+                                        .map(OutputColumn::type)
+                                        .toList(),
+                                columns.get(ProcedureCall.RESULT).type(),
+                                columns.get(ProcedureCall.RESULT).declared().collation().result(),
+                                columns.stream()
+                                        .skip(ProcedureCall.ARGUMENTS)
+                                        .map(column -> column.declared().domain())
+                                        .toList())
+                        .hidingLocales(
+                                columns.stream()
+                                        .anyMatch(column -> column.declared().hidesLocale()));
         // The variables of a calling routine are not those of the procedure.
         Object result =
                 planner.withVariables(

@@ -1,11 +1,8 @@
 package io.quorate.sql.function.json;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.function.Implementation;
-import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.json.Json;
@@ -17,7 +14,6 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
-import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.encoding.TypmodCoercion;
 import java.util.ArrayList;
@@ -26,8 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `json_to_record` and its kin: objects whose members become columns that the query defines. The
-/// functions answer objects; what takes a column out of them is [#field].
+/// `json_to_record` and its kin: objects whose members become columns that the query defines.
 public final class JsonFields {
     private JsonFields() {}
 
@@ -47,50 +42,57 @@ public final class JsonFields {
                     signature ->
                             (c, a) -> {
                                 SqlType type = rowType(signature.resultType(), name + "set");
-                                if (a[1] == null) {
-                                    return null;
-                                }
-                                JsonPiece json = source(a[1]);
-                                String what =
-                                        name.startsWith("jsonb")
-                                                ? "a non-array"
-                                                : json instanceof JsonPiece.Scalar
-                                                        ? "a scalar"
-                                                        : "an object";
-                                List<Object> rows = new ArrayList<>();
-                                objects(json, name + "set", what)
-                                        .forEachRemaining(each -> {
-                                            Cancellation.step();
-                                            ValueSize.checkElements(
-                                                    (long) rows.size() * type.fields().size());
-                                            rows.add(
-                                                    populated(
-                                                            type,
-                                                            a[0],
-                                                            (JsonPiece) each,
-                                                            c.format()));
-                                        });
-                                return rows.iterator();
+                                return a[1] == null
+                                        ? null
+                                        : rows(name + "set", type, a[0], a[1], c.format());
                             });
         }
-        registry.function("json_to_record", (c, a) -> object(JsonPiece.parse(Args.textAt(a, 0))));
-        registry.function("jsonb_to_record", (c, a) -> object(pieceOf(a)));
-        registry.function(
-                "json_to_recordset",
-                (c, a) -> {
-                    if (a[0] == null) {
-                        return null;
-                    }
-                    JsonPiece json = JsonPiece.parse(Args.textAt(a, 0));
-                    String what = json instanceof JsonPiece.Scalar ? "a scalar" : "an object";
-                    return objects(json, "json_to_recordset", what);
-                });
-        registry.function(
-                "jsonb_to_recordset",
-                (c, a) ->
-                        a[0] == null
-                                ? null
-                                : objects(pieceOf(a), "jsonb_to_recordset", "a non-array"));
+
+        for (String name : List.of("json_to_record", "jsonb_to_record")) {
+            registry.binding(
+                    name,
+                    signature ->
+                            (c, a) ->
+                                    populated(
+                                            signature.resultType(),
+                                            null,
+                                            object(source(a[0])),
+                                            c.format()));
+            registry.binding(
+                    name + "set",
+                    signature ->
+                            (c, a) ->
+                                    a[0] == null
+                                            ? null
+                                            : rows(
+                                                    name + "set",
+                                                    signature.resultType(),
+                                                    null,
+                                                    a[0],
+                                                    c.format()));
+        }
+    }
+
+    /// Whether a function of this name fills the record that a column definition list describes.
+    public static boolean readsDefinedColumns(String function) {
+        return function.startsWith("json_to_record") || function.startsWith("jsonb_to_record");
+    }
+
+    /// Converts the objects of an array as they are read.
+    private static Iterator<?> rows(
+            String function,
+            SqlType type,
+            @Nullable Object base,
+            Object document,
+            SessionFormat format) {
+        JsonPiece json = source(document);
+        String what =
+                function.startsWith("jsonb")
+                        ? "a non-array"
+                        : json instanceof JsonPiece.Scalar ? "a scalar" : "an object";
+        return objects(json, function, what).stream()
+                .map(each -> populated(type, base, each, format))
+                .iterator();
     }
 
     private static SqlType rowType(SqlType type, String function) {
@@ -132,10 +134,6 @@ public final class JsonFields {
         return row;
     }
 
-    private static JsonPiece pieceOf(@Nullable Object[] a) {
-        return JsonPiece.parse(JsonFormat.format(JsonFunctions.jsonAt(a, 0)));
-    }
-
     private static JsonPiece object(JsonPiece json) {
         if (json instanceof JsonPiece.Object) {
             return json;
@@ -145,7 +143,7 @@ public final class JsonFields {
                         + (json instanceof JsonPiece.Array ? "an array" : "a scalar"));
     }
 
-    private static Iterator<?> objects(JsonPiece json, String function, String otherwise) {
+    private static List<JsonPiece> objects(JsonPiece json, String function, String otherwise) {
         if (!(json instanceof JsonPiece.Array array)) {
             throw FunctionErrors.invalidParameter("cannot call " + function + " on " + otherwise);
         }
@@ -155,19 +153,7 @@ public final class JsonFields {
                         "argument of " + function + " must be an array of objects");
             }
         }
-        return array.elements().iterator();
-    }
-
-    /// Takes one member out of an object and makes a value of the type of it; null where there is
-    /// no such member.
-    public static Implementation field(String name, SqlType type) {
-        return (context, arguments) -> {
-            JsonPiece value =
-                    arguments[0] instanceof JsonPiece.Object object ? object.get(name) : null;
-            return value == null || value.isNull()
-                    ? null
-                    : new Conversion(name, context.format()).value(value, type);
-        };
+        return array.elements();
     }
 
     /// Converts a JSON array to an array, or an object to a row.

@@ -14,6 +14,9 @@ public record Derivation(
         Strength strength, @Nullable Collation collation, @Nullable Collation rival) {
     public static final Derivation DEFAULT = new Derivation(Strength.DEFAULT, null, null);
 
+    /// Of a field that has a collation which is not known. Only a COLLATE clause overrides it.
+    public static final Derivation HIDDEN = new Derivation(Strength.IMPLICIT_CONFLICT, null, null);
+
     /// From weak to strong.
     public enum Strength {
         DEFAULT,
@@ -46,6 +49,9 @@ public record Derivation(
     /// @param conflict whether two collations cannot stand for each other
     public Derivation and(Derivation other, BiPredicate<Collation, Collation> conflict) {
         Derivation stronger = strength.compareTo(other.strength) >= 0 ? this : other;
+        if (stronger.equals(HIDDEN)) {
+            return HIDDEN;
+        }
         if (stronger.collation == null) {
             return DEFAULT;
         }
@@ -75,7 +81,7 @@ public record Derivation(
     }
 
     public boolean isDetermined() {
-        return !isConflict() && strength != Strength.UNDETERMINED;
+        return !isConflict() && strength != Strength.UNDETERMINED && !equals(HIDDEN);
     }
 
     /// Null for the default, and where none is determined.
