@@ -176,6 +176,9 @@ public interface BodyRunner extends AutoCloseable {
 
     boolean hasCursor(String name);
 
+    /// Whether a bound cursor has the name of its variable, and not a generated one.
+    boolean namesBoundCursors();
+
     Result fetch(UtilityStatement.Fetch fetch, RowSink sink);
 
     /// The remaining rows of a cursor, which outlive the transaction.

@@ -14,6 +14,13 @@ public interface TriggerHost {
     /// Calls the trigger's function, and returns its row or null.
     @Nullable Object fire(TriggerCall call);
 
+    /// The role as which a trigger is to run that is deferred now; null for the one that is current
+    /// when it fires.
+    @Nullable Long roleOfDeferred();
+
+    /// Fires a deferred trigger as its [#roleOfDeferred].
+    void fireDeferred(TriggerCall call, @Nullable Long role);
+
     /// Runs the action of a foreign key with the privileges of the owner of the table that it changes. It counts in
     /// `pg_trigger_depth()`.
     <T> T runReferentialAction(long tableOid, Supplier<T> action);

@@ -20,13 +20,21 @@ public record Signature(
         @Nullable Collation collation,
         List<Long> domains,
         CharClasses classes,
-        Revision revision, boolean hidesLocales) {
+        Revision revision,
+        boolean hidesLocales) {
     public Signature(
             List<SqlType> argumentTypes,
             SqlType resultType,
             @Nullable Collation collation,
             List<Long> domains) {
-        this(argumentTypes, resultType, collation, domains, CharClasses.DEFAULT, Revision.ORIGINAL, false);
+        this(
+                argumentTypes,
+                resultType,
+                collation,
+                domains,
+                CharClasses.DEFAULT,
+                Revision.ORIGINAL,
+                false);
     }
 
     public Signature(
@@ -39,11 +47,17 @@ public record Signature(
     }
 
     public Signature with(CharClasses newClasses) {
-        return new Signature(argumentTypes, resultType, collation, domains, newClasses, revision, hidesLocales); }
+        return new Signature(
+                argumentTypes, resultType, collation, domains, newClasses, revision, hidesLocales);
+    }
 
- public Signature hidingLocales(boolean hides) { return new Signature(argumentTypes, resultType, collation, domains, classes, revision, hides); }
+    public Signature hidingLocales(boolean hides) {
+        return new Signature(
+                argumentTypes, resultType, collation, domains, classes, revision, hides);
+    }
 
     Signature with(Revision newRevision) {
-        return new Signature(argumentTypes, resultType, collation, domains, classes, newRevision, hidesLocales);
+        return new Signature(
+                argumentTypes, resultType, collation, domains, classes, newRevision, hidesLocales);
     }
 }

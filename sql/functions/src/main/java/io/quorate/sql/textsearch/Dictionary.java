@@ -20,7 +20,7 @@ public sealed interface Dictionary {
         return false;
     }
 
-    /// Returns the dictionary in another edition, if it has a stemmer.
+    /// Returns the dictionary in another edition, if it has several.
     default Dictionary with(Stemming stemming) {
         return this;
     }
@@ -44,8 +44,17 @@ public sealed interface Dictionary {
     }
 
     /// The filter of the extension `unaccent`.
-    record Unaccenting() implements Dictionary {
+    record Unaccenting(boolean hasNewerRules) implements Dictionary {
         public static final long OID = 14_152;
+
+        public Unaccenting() {
+            this(false);
+        }
+
+        @Override
+        public Dictionary with(Stemming stemming) {
+            return new Unaccenting(stemming.hasNewerStems());
+        }
 
         @Override
         public long oid() {
@@ -59,7 +68,7 @@ public sealed interface Dictionary {
 
         @Override
         public String lexize(String token) {
-            return Unaccent.strip(token);
+            return Unaccent.strip(token, hasNewerRules);
         }
 
         @Override

@@ -202,7 +202,7 @@ final class Interpreter {
         if (declaration.value() != null) {
             Object value = activation.evaluate(declaration.value());
             activation.assign(slot, value, activation.lastType());
-        } else if (slot.cursor() != null) {
+        } else if (slot.cursor() != null && runner.namesBoundCursors()) {
             activation.store(slot.index(), slot.name());
         } else if (activation.typeOf(slot).domain() != 0) {
             runner.checkDomain(null, activation.typeOf(slot));

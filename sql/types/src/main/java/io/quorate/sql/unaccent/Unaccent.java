@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Indexes on expressions may store the results, so they must stay the same when ICU is upgraded.
 public final class Unaccent {
     private static final Normalizer2 CANONICAL = Normalizer2.getNFCInstance();
+    private static final Normalizer2 COMPATIBLE = Normalizer2.getNFKCInstance();
 
     /// Computed on first use, since ICU takes a moment to compile the transform.
     private static final class Transliterated {
@@ -39,13 +40,17 @@ public final class Unaccent {
 
     private Unaccent() {}
 
-    public static String strip(String text) {
+    /// @param hasNewerRules whether the results are those of PostgreSQL 18
+    public static String strip(String text, boolean hasNewerRules) {
         StringBuilder out = new StringBuilder();
         for (int at = 0; at < text.length(); ) {
             Cancellation.step();
             int character = text.codePointAt(at);
             at += Character.charCount(character);
-            String replacement = character < 0x80 ? null : replacement(character);
+            String replacement =
+                    character < 0x80
+                            ? null
+                            : hasNewerRules ? newerReplacement(character) : replacement(character);
             if (replacement == null) {
                 out.appendCodePoint(character);
             } else {
@@ -53,6 +58,23 @@ public final class Unaccent {
             }
         }
         return out.toString();
+    }
+
+    /// The newer rules put a space before a fraction, and also replace a letter that is a styled or
+    /// raised form of one other letter.
+    private static @Nullable String newerReplacement(int c) {
+        String older = c == 'ℌ' ? null : replacement(c);
+        if (older != null) {
+            return Character.getType(c) == Character.OTHER_NUMBER && older.contains("/")
+                    ? " " + older
+                    : older;
+        }
+        String other = COMPATIBLE.getRawDecomposition(c);
+        return other != null
+                        && other.codePointCount(0, other.length()) == 1
+                        && Character.isLetter(c)
+                ? plainBase(other.codePointAt(0))
+                : null;
     }
 
     private static @Nullable String replacement(int c) {

@@ -75,6 +75,15 @@ public record RevisedCalls(Schema schema) {
                     function.oid() == Revisions.ZONED_DATE_TRUNC
                             ? Difference.IMMUTABLE_ZONED_TRUNC
                             : null;
+            case "width_bucket" ->
+                    function.argumentTypes().getFirst().sameTypeAs(SqlType.FLOAT8)
+                            ? Difference.CLAMPED_BUCKETS
+                            : null;
+            case "extract", "date_part" ->
+                    function.argumentTypes().getLast().sameTypeAs(SqlType.INTERVAL)
+                            ? Difference.NEGATIVE_QUARTERS
+                            : null;
+            case "unaccent" -> Difference.NEWER_UNACCENT;
             case "to_tsvector",
                     "json_to_tsvector",
                     "jsonb_to_tsvector",

@@ -48,6 +48,21 @@ public enum Difference {
     /// A partitioned table cannot be unlogged.
     LOGGED_PARTITIONED_TABLES(18),
 
+    /// A bound cursor of PL/pgSQL gets a generated name instead of that of its variable.
+    GENERATED_CURSOR_NAMES(16),
+
+    /// A deferred trigger runs as the role that was current when its event was queued.
+    QUEUED_TRIGGER_ROLE(18),
+
+    /// `width_bucket` of floats keeps a value next to the upper bound in the last bucket.
+    CLAMPED_BUCKETS(16, Follows.VALUES),
+
+    /// The function `unaccent` replaces more characters.
+    NEWER_UNACCENT(18, Follows.VALUES),
+
+    /// The quarter of a negative interval counts down from -1.
+    NEGATIVE_QUARTERS(18, Follows.VALUES),
+
     /// A `numeric` power with a whole exponent has 16 significant digits, instead of 16 decimal places.
     SIGNIFICANT_POWERS(16, Follows.VALUES),
 
@@ -60,7 +75,8 @@ public enum Difference {
     /// Regular expressions have Unicode's classes under the locales of the provider `builtin`.
     BUILTIN_LOCALE_CLASSES(17, Follows.VALUES),
 
-    /// Text search has the Snowball algorithms of February 2025.
+    /// Text search has the Snowball algorithms of February 2025, and the newer rules of `unaccent`
+    /// and `ts_headline`.
     NEWER_STEMS(18, Follows.VALUES),
 
     /// The abbreviations of the session's time zone come before the standard ones in input.

@@ -20,6 +20,7 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
@@ -795,6 +796,11 @@ final class Body implements BodyRunner {
         } finally {
             bodies.noteChange();
         }
+    }
+
+    @Override
+    public boolean namesBoundCursors() {
+        return !session.schema().has(Difference.GENERATED_CURSOR_NAMES);
     }
 
     @Override

@@ -92,10 +92,11 @@ public final class Commits {
                 .run(
                         isCommit,
                         this::checkDeferred,
-                        call -> {
+                        (call, role) -> {
                             Schema schema = visibleSchema.schema();
                             if (schema.tableWithPart(call.trigger().oid()) != null) {
-                                ((TriggerHost) contexts.child(parent, schema).calls()).fire(call);
+                                ((TriggerHost) contexts.child(parent, schema).calls())
+                                        .fireDeferred(call, role);
                             }
                         });
     }

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.catalog.builtin.ExtensionFunction;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
@@ -197,6 +198,22 @@ record StatementCalls(
             };
         }
         return functions.triggers().fire(call, schema, this);
+    }
+
+    @Override
+    public @Nullable Long roleOfDeferred() {
+        return schema.has(Difference.QUEUED_TRIGGER_ROLE)
+                ? session().roles().principal().oid()
+                : null;
+    }
+
+    @Override
+    public void fireDeferred(TriggerCall call, @Nullable Long role) {
+        if (role == null || role == session().roles().principal().oid()) {
+            fire(call);
+        } else {
+            session().roles().<@Nullable Object>asDefiner(role, () -> fire(call));
+        }
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -40,7 +41,7 @@ public final class DeferredChecks {
     /// An entry of the queue.
     sealed interface Event permits Pending, Firing, Removed {}
 
-    private record Firing(TriggerCall call) implements Event {}
+    private record Firing(TriggerCall call, @Nullable Long role) implements Event {}
 
     /// Keeps the indexes of the later events while a round runs.
     private record Removed() implements Event {}
@@ -351,7 +352,7 @@ public final class DeferredChecks {
         refusesTriggers = refuses;
     }
 
-    void add(TriggerCall call) {
+    void add(TriggerCall call, @Nullable Long role) {
         if (refusesTriggers) {
             throw new QuorateException(
                     ErrorCode.INSUFFICIENT_PRIVILEGE,
@@ -359,7 +360,7 @@ public final class DeferredChecks {
         }
         memory.grow(
                 FIRING_BYTES + HeapSize.of(new @Nullable Object[] {call.oldRow(), call.newRow()}));
-        pending.add(new Firing(call));
+        pending.add(new Firing(call, role));
         hasTriggerAfterReference |= hasReferences;
     }
 
@@ -382,7 +383,10 @@ public final class DeferredChecks {
     ///
     /// @param isCommit whether all are due, or only those that are no longer deferred
     /// @param checker throws the first violation in a batch
-    public void run(boolean isCommit, Consumer<List<Pending>> checker, Consumer<TriggerCall> fire) {
+    public void run(
+            boolean isCommit,
+            Consumer<List<Pending>> checker,
+            BiConsumer<TriggerCall, @Nullable Long> fire) {
         while (true) {
             BitSet due =
                     indexesOf(event ->
@@ -425,17 +429,20 @@ public final class DeferredChecks {
 
     /// Tries all checks together when the first is due, because a trigger that breaks a constraint queues a check of its own.
     /// If that fails, each check runs in its turn.
-    private void runRound(int[] due, Consumer<List<Pending>> checker, Consumer<TriggerCall> fire) {
+    private void runRound(
+            int[] due,
+            Consumer<List<Pending>> checker,
+            BiConsumer<TriggerCall, @Nullable Long> fire) {
         boolean mayTryAll =
                 Arrays.stream(due)
                         .noneMatch(index ->
-                                pending.get(index) instanceof Firing(TriggerCall call)
+                                pending.get(index) instanceof Firing(TriggerCall call, _)
                                         && !call.table().foreignKeys().isEmpty()
                                         && ConstraintChecks.precedesReferences(call.trigger()));
         int checked = 0;
         for (int i = 0; i < due.length; i++) {
-            if (pending.get(due[i]) instanceof Firing(TriggerCall call)) {
-                fire.accept(call);
+            if (pending.get(due[i]) instanceof Firing firing) {
+                fire.accept(firing.call(), firing.role());
             } else if (i >= checked) {
                 checked = i;
                 while (checked < due.length && !(pending.get(due[checked]) instanceof Firing)) {

@@ -2,7 +2,9 @@ package io.quorate.sql.exec.constraint;
 
 import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Queued;
+import io.quorate.sql.function.CallContext;
 import io.quorate.sql.nested.TriggerCall;
+import io.quorate.sql.nested.TriggerHost;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,7 +44,7 @@ public final class EventRound {
     }
 
     /// Moves the deferred events to the transaction's queue, in their order.
-    public void deferTo(DeferredChecks later) {
+    public void deferTo(DeferredChecks later, CallContext session) {
         Deque<Queued> immediate = new ArrayDeque<>();
         Consumer<Queued> sortOut =
                 each -> {
@@ -57,7 +59,7 @@ public final class EventRound {
                 if (later.isDeferred(call.trigger())) {
                     takeChecksBefore(number, sortOut);
                     deferredTriggers.add(call.trigger().oid());
-                    later.add(call);
+                    later.add(call, ((TriggerHost) session).roleOfDeferred());
                 }
             });
         }

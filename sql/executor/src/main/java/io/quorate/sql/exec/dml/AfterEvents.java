@@ -90,7 +90,7 @@ public final class AfterEvents implements EventRound.Handler {
         for (EventRound round = checks.nextRound(); round != null; round = checks.nextRound()) {
             replan(round);
             if (later != null) {
-                round.deferTo(later);
+                round.deferTo(later, frame.call());
             } else {
                 last.addAll(round.remove(check -> check.deferral() == Deferral.INITIALLY_DEFERRED));
             }

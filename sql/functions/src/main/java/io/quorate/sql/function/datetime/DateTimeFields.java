@@ -39,7 +39,11 @@ public final class DateTimeFields {
                 (c, a) -> ofTimestamp(field(a), longAt(a, 1), SqlType.TIMESTAMP));
         registry.function(
                 "extract_timestamptz", (c, a) -> ofTimestamptz(c, field(a), longAt(a, 1)));
-        registry.function("extract_interval", (c, a) -> ofInterval(field(a), intervalAt(a, 1)));
+        registry.binding(
+                "extract_interval",
+                call ->
+                        (_, a) ->
+                                ofInterval(field(a), intervalAt(a, 1), call.revision().isNewer()));
         registry.function(
                 "date_part(text,date)",
                 (c, a) ->
@@ -54,8 +58,15 @@ public final class DateTimeFields {
                 (c, a) -> toDouble(ofTimestamp(field(a), longAt(a, 1), SqlType.TIMESTAMP)));
         registry.function(
                 "timestamptz_part", (c, a) -> toDouble(ofTimestamptz(c, field(a), longAt(a, 1))));
-        registry.function(
-                "interval_part", (c, a) -> toDouble(ofInterval(field(a), intervalAt(a, 1))));
+        registry.binding(
+                "interval_part",
+                call ->
+                        (_, a) ->
+                                toDouble(
+                                        ofInterval(
+                                                field(a),
+                                                intervalAt(a, 1),
+                                                call.revision().isNewer())));
         registry.function(
                 "timestamp_trunc", (c, a) -> truncate(field(a), longAt(a, 1), SqlType.TIMESTAMP));
         registry.function(
@@ -227,12 +238,13 @@ public final class DateTimeFields {
         };
     }
 
-    private static Numeric ofInterval(String field, Interval span) {
+    private static Numeric ofInterval(String field, Interval span, boolean hasNegativeQuarters) {
         long months = span.months();
         return switch (field) {
             case "year" -> Numeric.of(months / 12);
             case "month" -> Numeric.of(months % 12);
-            case "quarter" -> Numeric.of(months % 12 / 3 + 1);
+            case "quarter" ->
+                    Numeric.of(months % 12 / 3 + (months < 0 && hasNegativeQuarters ? -1 : 1));
             case "day" -> Numeric.of(span.days());
             case "decade" -> Numeric.of(months / 12 / 10);
             case "century" -> Numeric.of(months / 12 / 100);

@@ -10,6 +10,8 @@ public final class UnaccentFunctions {
     private UnaccentFunctions() {}
 
     public static void register(Registry registry) {
-        registry.function("unaccent", (c, a) -> Unaccent.strip(textAt(a, 0)));
+        registry.binding(
+                "unaccent",
+                call -> (_, a) -> Unaccent.strip(textAt(a, 0), call.revision().isNewer()));
     }
 }

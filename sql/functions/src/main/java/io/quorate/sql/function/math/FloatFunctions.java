@@ -38,7 +38,8 @@ public final class FloatFunctions {
         angles(registry);
         registry.function("drandom", (c, a) -> c.nextRandom());
         registry.function("setseed", (c, a) -> setSeed(c, doubleAt(a, 0)));
-        registry.function("width_bucket_float8", (c, a) -> widthBucket(a));
+        registry.binding(
+                "width_bucket_float8", call -> (_, a) -> widthBucket(a, call.revision().isNewer()));
     }
 
     private static String setSeed(CallContext context, double seed) {
@@ -230,7 +231,7 @@ public final class FloatFunctions {
                 });
     }
 
-    private static Object widthBucket(@Nullable Object[] a) {
+    private static Object widthBucket(@Nullable Object[] a, boolean clamps) {
         double operand = doubleAt(a, 0);
         double low = doubleAt(a, 1);
         double high = doubleAt(a, 2);
@@ -257,7 +258,8 @@ public final class FloatFunctions {
         // Half of the range is finite even if the range is not.
         double scale = Double.isInfinite(high - low) ? 0.5 : 1;
         double share = (operand * scale - low * scale) / (high * scale - low * scale);
-        return IntegerFunctions.add(SqlType.INT4, (long) (count * share), 1);
+        long before = (long) (count * share);
+        return IntegerFunctions.add(SqlType.INT4, clamps ? Math.min(before, count - 1) : before, 1);
     }
 
     static QuorateException bucket(String message) {

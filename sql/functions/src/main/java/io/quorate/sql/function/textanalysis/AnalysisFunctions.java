@@ -5,6 +5,7 @@ import static io.quorate.sql.function.registry.Args.present;
 import static io.quorate.sql.function.registry.Args.textAt;
 
 import io.quorate.sql.function.CallContext;
+import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.json.Json;
@@ -22,6 +23,7 @@ import io.quorate.sql.type.textsearch.Matcher;
 import io.quorate.sql.type.textsearch.TsQuery;
 import io.quorate.sql.type.textsearch.TsVector;
 import java.util.Arrays;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,19 +46,18 @@ public final class AnalysisFunctions {
                     syntax.functionName(),
                     (c, config, a) -> syntax.parse(textAt(a, 0), config, c::notice));
         }
-        configured(
-                registry,
-                "ts_headline",
-                (c, config, a) -> headline(c, config, a).apply(textAt(a, 0)));
-        configured(
+
+        headlines(
+                registry, "ts_headline", (document, headline) -> headline.apply((String) document));
+        headlines(
                 registry,
                 "ts_headline_json",
-                (c, config, a) ->
-                        JsonTexts.replace(JsonPiece.parse(textAt(a, 0)), headline(c, config, a)));
-        configured(
+                (document, headline) ->
+                        JsonTexts.replace(JsonPiece.parse((String) document), headline));
+        headlines(
                 registry,
                 "ts_headline_jsonb",
-                (c, config, a) -> JsonTexts.replace((Json) present(a, 0), headline(c, config, a)));
+                (document, headline) -> JsonTexts.replace((Json) document, headline));
         configured(
                 registry,
                 "ts_match_tq",
@@ -76,19 +77,35 @@ public final class AnalysisFunctions {
 
     /// For the overloads with a configuration as their first argument, and those that use the default.
     private static void configured(Registry registry, String name, Configured function) {
+        registry.binding(name, signature -> configured(signature, function));
+    }
+
+    private static Implementation configured(Signature signature, Configured function) {
+        UnaryOperator<Configuration> stems = BuiltIns.edition(stemmingOf(signature));
+        return signature.argumentTypes().stream().anyMatch(SqlType.REGCONFIG::sameTypeAs)
+                ? (c, a) ->
+                        function.call(
+                                c,
+                                stems.apply(Configurations.byOid(c, longAt(a, 0))),
+                                Arrays.copyOfRange(a, 1, a.length))
+                : (c, a) -> function.call(c, stems.apply(Configurations.current(c)), a);
+    }
+
+    /// @param ofTexts replaces each text of a document by its headline
+    private static void headlines(
+            Registry registry,
+            String name,
+            BiFunction<Object, UnaryOperator<String>, Object> ofTexts) {
         registry.binding(
                 name,
-                signature -> {
-                    UnaryOperator<Configuration> stems = BuiltIns.edition(stemmingOf(signature));
-                    return signature.argumentTypes().stream()
-                                    .anyMatch(SqlType.REGCONFIG::sameTypeAs)
-                            ? (c, a) ->
-                                    function.call(
-                                            c,
-                                            stems.apply(Configurations.byOid(c, longAt(a, 0))),
-                                            Arrays.copyOfRange(a, 1, a.length))
-                            : (c, a) -> function.call(c, stems.apply(Configurations.current(c)), a);
-                });
+                call ->
+                        configured(
+                                call,
+                                (c, config, a) ->
+                                        ofTexts.apply(
+                                                present(a, 0),
+                                                headline(
+                                                        c, config, a, call.revision().isNewer()))));
     }
 
     static Stemming stemmingOf(Signature call) {
@@ -117,13 +134,17 @@ public final class AnalysisFunctions {
     }
 
     private static UnaryOperator<String> headline(
-            CallContext context, Configuration configuration, @Nullable Object[] arguments) {
+            CallContext context,
+            Configuration configuration,
+            @Nullable Object[] arguments,
+            boolean hasNewerCovers) {
         Headline headline =
                 new Headline(
                         (TsQuery) present(arguments, 1),
                         arguments.length > 2
                                 ? HeadlineOptions.parse(textAt(arguments, 2))
-                                : HeadlineOptions.DEFAULT);
+                                : HeadlineOptions.DEFAULT,
+                        hasNewerCovers);
         Analyzer analyzer = new Analyzer(configuration, context::notice);
         return document -> headline.of(document, analyzer);
     }

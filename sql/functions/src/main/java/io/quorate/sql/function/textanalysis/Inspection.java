@@ -6,6 +6,7 @@ import static io.quorate.sql.function.registry.Args.textAt;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.textsearch.BuiltIns;
 import io.quorate.sql.textsearch.Configuration;
@@ -46,16 +47,12 @@ final class Inspection {
                     requireParser(present(a, 0));
                     return tokens(textAt(a, 1), (type, token) -> List.of(id(type), text(token)));
                 });
-        registry.function(
-                "unaccent_dict", (c, a) -> firstLexeme(dictionary(longAt(a, 0)), textAt(a, 1)));
+        registry.binding(
+                "unaccent_dict",
+                call -> (_, a) -> firstLexeme(dictionary(longAt(a, 0), call), textAt(a, 1)));
         registry.binding(
                 "ts_lexize",
-                call ->
-                        (_, a) -> {
-                            Dictionary named = dictionary(longAt(a, 0));
-                            return lexemes(
-                                    named.with(AnalysisFunctions.stemmingOf(call)), textAt(a, 1));
-                        });
+                call -> (_, a) -> lexemes(dictionary(longAt(a, 0), call), textAt(a, 1)));
     }
 
     /// Each dictionary is shown the token itself, also after a filter.
@@ -111,12 +108,12 @@ final class Inspection {
         return lexeme.isEmpty() && !dictionary.isFilter() ? text : lexeme;
     }
 
-    private static Dictionary dictionary(long oid) {
+    private static Dictionary dictionary(long oid, Signature call) {
         Dictionary dictionary = BuiltIns.dictionary(oid);
         if (dictionary == null) {
             throw Configurations.missing("dictionary", oid);
         }
-        return dictionary;
+        return dictionary.with(AnalysisFunctions.stemmingOf(call));
     }
 
     /// @param parser its oid or its name

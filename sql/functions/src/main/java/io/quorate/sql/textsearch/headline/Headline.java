@@ -8,7 +8,9 @@ import java.util.BitSet;
 import java.util.List;
 
 /// Excerpts of documents, with the words that match a query marked.
-public record Headline(TsQuery query, HeadlineOptions options) {
+///
+/// @param hasNewerCovers whether it finds the matches as PostgreSQL 16 and later do
+public record Headline(TsQuery query, HeadlineOptions options, boolean hasNewerCovers) {
     public String of(String document, Analyzer analyzer) {
         MatchedTokens tokens =
                 new MatchedTokens(document, query, analyzer, options.shortWordBytes());
@@ -23,7 +25,10 @@ public record Headline(TsQuery query, HeadlineOptions options) {
         if (options.highlightsAll() && options.fragmentsMax() == 0) {
             return List.of(new Span(0, last));
         }
-        List<Span> covers = Covers.find(tokens, query, options.coverTokensMax());
+        List<Span> covers =
+                hasNewerCovers
+                        ? Covers.findByMatches(tokens, query)
+                        : Covers.find(tokens, query, options.coverTokensMax());
         List<Span> chosen =
                 options.fragmentsMax() == 0
                         ? new BestPassage(tokens, options).choose(covers)

@@ -1,8 +1,12 @@
 package io.quorate.sql.type.textsearch;
 
+import io.quorate.common.env.Cancellation;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.textsearch.TsQuery.Operator;
 import io.quorate.sql.type.textsearch.TsQuery.Term;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Decides `document @@ query`.
@@ -10,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// Outside phrases a query is a Boolean formula. Inside one, each operand stands for the set of positions at which
 /// its matches end, and the operators are those of sets.
 public final class Matcher {
+    /// The size of an empty [Ends], in ints.
+    private static final int PART_INTS = 12;
+
     private Matcher() {}
 
     public static boolean matches(TsQuery query, Occurrences document) {
@@ -22,6 +29,61 @@ public final class Matcher {
         return query.hasPhrase()
                 ? query.fold(new WithPhrases(document)).matches()
                 : query.fold(new Formula(document));
+    }
+
+    /// Returns the places of the parts that a match needs together. A part is a term, a phrase or a
+    /// choice among those. The list is empty if the document does not match, or only by what it lacks.
+    public static List<Ends> requiredParts(TsQuery query, Occurrences document) {
+        return query.isEmpty()
+                ? List.of()
+                : query.fold(new Locator(new WithPhrases(document))).parts();
+    }
+
+    private record Located(Meaning meaning, List<Ends> parts) {}
+
+    private record Locator(WithPhrases phrases) implements TsQuery.Folder<Located> {
+        @Override
+        public Located term(Term term) {
+            return whole(phrases.term(term));
+        }
+
+        @Override
+        public Located not(Located operand) {
+            return new Located(phrases.not(operand.meaning()), List.of());
+        }
+
+        @Override
+        public Located binary(Operator operator, Located left, Located right, int distance) {
+            Meaning meaning = phrases.binary(operator, left.meaning(), right.meaning(), distance);
+            if (operator == Operator.PHRASE || !meaning.matches()) {
+                return whole(meaning);
+            }
+            List<Ends> parts = new ArrayList<>();
+            if (operator == Operator.AND || left.parts().isEmpty() || right.parts().isEmpty()) {
+                parts.addAll(left.parts());
+                parts.addAll(right.parts());
+                return new Located(meaning, parts);
+            }
+            long positions = 0;
+            for (Ends one : left.parts()) {
+                for (Ends other : right.parts()) {
+                    Cancellation.step();
+                    positions += one.listed().length + other.listed().length + PART_INTS;
+                    ValueSize.count(positions * Integer.BYTES);
+                    parts.add(merge(true, one, 0, other, 0, Math.max(one.width(), other.width())));
+                }
+            }
+            return new Located(meaning, parts);
+        }
+
+        private static Located whole(Meaning meaning) {
+            Ends ends = meaning.ends();
+            return new Located(
+                    meaning,
+                    meaning.matches() && ends != null && !ends.complement()
+                            ? List.of(ends)
+                            : List.of());
+        }
     }
 
     private record Formula(Occurrences document) implements TsQuery.Folder<Boolean> {
@@ -82,7 +144,8 @@ public final class Matcher {
     /// The listed positions, or all others.
     ///
     /// @param width how far before its end a match starts
-    private record Ends(int[] listed, boolean complement, int width) {
+    @SuppressWarnings("ArrayRecordComponent") // They are not compared.
+    public record Ends(int[] listed, boolean complement, int width) {
         static final Ends NONE = new Ends(new int[0], false, 0);
 
         boolean isEmpty() {
