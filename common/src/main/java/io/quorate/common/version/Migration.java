@@ -24,7 +24,8 @@ public enum Migration {
     /// Widens the columns for which releases before 0.4.0 derived too narrow a type (`NarrowColumns`).
     COLUMN_TYPES(5, "column types"),
     /// Rebuilds the indexes that corrected built-ins have outdated, and checks stored values (`ComputedDataUpgrade`).
-    COMPUTED_DATA(6, "computed data");
+    /// It waits for the version of the last correction, until which older nodes write old results.
+    COMPUTED_DATA(8, "computed data");
 
     private final int since;
     private final String subject;

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.builtin.ExtensionFunction;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.function.AlteredImplementation;
 import io.quorate.sql.function.Implementation;
+import io.quorate.sql.function.Revisions;
 import io.quorate.sql.function.Volatility;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,8 @@ public final class ExtensionCalls {
     /// Notes that the statement needs EXECUTE, if the oid is that of an extension's function or
     /// aggregate. Returns that member, or null.
     public static @Nullable ExtensionFunction noteCall(int oid, Binding binding, Place place) {
-        ExtensionFunction function = ExtensionFunction.find(oid, binding.context().schema());
+        ExtensionFunction function =
+                ExtensionFunction.find(Revisions.originalOid(oid), binding.context().schema());
         if (function != null && place.checksCallsWhenBound()) {
             binding.calls(function);
         }
@@ -73,7 +75,7 @@ public final class ExtensionCalls {
             if (place == Place.CHECK) {
                 context.requireSession();
             }
-            context.requireExecute(callee.oid());
+            context.requireExecute(Revisions.originalOid(callee.oid()));
             return callee.implementation().call(context, arguments);
         };
     }
