@@ -5,34 +5,25 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/// Decodes a text file as editors save it: in UTF-8 or UTF-16, with or without a byte order mark.
-public final class SavedText {
-    /// The bytes are not text in the encoding that they announce.
-    public static final class Malformed extends Exception {
-        private final int line;
+/// The contents of a text file as editors save it: in UTF-8 or UTF-16, with or without a byte order
+/// mark.
+public sealed interface SavedText {
+    record Decoded(String text) implements SavedText {}
 
-        private Malformed(int line, Charset charset, CharacterCodingException cause) {
-            super("this is not " + charset + " text; save the file as UTF-8", cause);
-            this.line = line;
-        }
+    /// @param line of the first wrong byte, from 1; 0 for the file as a whole
+    record Unreadable(int line, String reason) implements SavedText {}
 
-        /// Returns the number of the line with the first wrong byte, from 1.
-        public int line() {
-            return line;
-        }
-    }
-
-    private SavedText() {}
-
-    public static String decode(byte[] bytes) throws Malformed {
+    static SavedText decode(byte[] bytes) {
         Charset charset = charsetOf(bytes);
         ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
             String text = charset.newDecoder().decode(in).toString();
-            return text.startsWith("\ufeff") ? text.substring(1) : text;
+            return new Decoded(text.startsWith("\ufeff") ? text.substring(1) : text);
         } catch (CharacterCodingException malformed) {
             String upToFault = new String(bytes, 0, in.position(), charset) + "?";
-            throw new Malformed((int) upToFault.lines().count(), charset, malformed);
+            return new Unreadable(
+                    (int) upToFault.lines().count(),
+                    "this is not " + charset + " text; save the file as UTF-8");
         }
     }
 

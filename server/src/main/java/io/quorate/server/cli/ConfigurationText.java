@@ -37,12 +37,11 @@ final class ConfigurationText {
     }
 
     private static String decode(Path file, byte[] bytes) {
-        try {
-            return SavedText.decode(bytes);
-        } catch (SavedText.Malformed malformed) {
-            throw new IllegalArgumentException(
-                    file + ":" + malformed.line() + ": " + malformed.getMessage(), malformed);
-        }
+        return switch (SavedText.decode(bytes)) {
+            case SavedText.Decoded(String text) -> text;
+            case SavedText.Unreadable(int line, String reason) ->
+                    throw new IllegalArgumentException(file + ":" + line + ": " + reason);
+        };
     }
 
     private static String withPlainBlanks(String line) {

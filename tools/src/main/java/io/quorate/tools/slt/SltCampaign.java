@@ -4,7 +4,6 @@ import io.quorate.tools.CommandSessions;
 import io.quorate.tools.SavedText;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.FileSystemException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -105,31 +104,25 @@ final class SltCampaign {
     }
 
     private SltResult run(SltSource.Script script, String schema) throws SQLException {
-        String text;
-        try {
-            text = script.read();
-        } catch (SavedText.Malformed malformed) {
-            return unreadable(script, malformed.line(), malformed.getMessage());
-        } catch (FileSystemException error) {
-            return unreadable(
-                    script, 0, "the file cannot be opened; check its permissions and links");
-        } catch (IOException error) {
-            return unreadable(script, 0, error.getMessage());
-        }
+        return switch (script.read()) {
+            case SavedText.Decoded(String text) -> run(script.name(), text, schema);
+            case SavedText.Unreadable(int line, String reason) ->
+                    new SltResult(
+                            SltReport.ofBadFile(
+                                    script.name(),
+                                    List.of(new SltReport.Failure(line, "", reason))),
+                            0);
+        };
+    }
+
+    private SltResult run(String file, String text, String schema) throws SQLException {
         try (Connection connection = CommandSessions.open(url, new Properties());
                 Statement statement = connection.createStatement()) {
             statement.execute("SET search_path = " + schema);
             long start = System.nanoTime();
-            SltReport report =
-                    new SltRunner(connection, failuresKept, splitSeed).run(script.name(), text);
+            SltReport report = new SltRunner(connection, failuresKept, splitSeed).run(file, text);
             return new SltResult(report, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
         }
-    }
-
-    private static SltResult unreadable(
-            SltSource.Script script, int line, @Nullable String reason) {
-        SltReport.Failure fault = new SltReport.Failure(line, "", String.valueOf(reason));
-        return new SltResult(SltReport.ofBadFile(script.name(), List.of(fault)), 0);
     }
 
     private synchronized void report(SltSource.Script script, SltResult result) throws IOException {

@@ -28,15 +28,18 @@ final class SltSource implements AutoCloseable {
     ///     if there are several
     /// @param path a folder if that has no file of records
     record Script(String name, Path path) {
-        String read() throws IOException, SavedText.Malformed {
+        SavedText read() {
             if (Files.isDirectory(path)) {
-                throw new IOException(
-                        "it has no file whose name ends in .slt, .test or .test_slow");
+                return new SavedText.Unreadable(
+                        0, "it has no file whose name ends in .slt, .test or .test_slow");
             }
-            if (Files.size(path) > FILE_BYTES_MAX) {
-                throw new IOException("a file has at most 64 MiB; split it");
+            try {
+                return Files.size(path) > FILE_BYTES_MAX
+                        ? new SavedText.Unreadable(0, "a file has at most 64 MiB; split it")
+                        : SavedText.decode(Files.readAllBytes(path));
+            } catch (IOException error) {
+                return new SavedText.Unreadable(0, "the file cannot be read: " + error);
             }
-            return SavedText.decode(Files.readAllBytes(path));
         }
 
         /// The first two parts of the name, `index/between`; empty for a file at the top.
