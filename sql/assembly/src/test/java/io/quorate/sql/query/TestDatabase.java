@@ -77,7 +77,7 @@ final class TestDatabase {
         tables.add(TestTables.parse(line, 1000 + 100L * tables.size()));
     }
 
-    private Schema schema() {
+    Schema schema() {
         return TestSchemas.of(1, tables, List.of(), NO_VIEWS);
     }
 

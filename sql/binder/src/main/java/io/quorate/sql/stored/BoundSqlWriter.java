@@ -13,7 +13,6 @@ import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.StoredQuery.Source;
 import io.quorate.sql.catalog.part.StoredQuery.SourceColumn;
 import io.quorate.sql.catalog.reference.BoundSql;
-import io.quorate.sql.function.Revisions;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
@@ -186,9 +185,7 @@ public final class BoundSqlWriter {
                     case null, default -> null;
                 };
         AvailableExtension extension =
-                callee == null
-                        ? null
-                        : AvailableExtension.owning(Revisions.originalOid(callee.oid()));
+                callee == null ? null : AvailableExtension.owning(callee.oid());
         if (extension != null) {
             return BoundSql.operator(extension.sqlName(), name.symbol());
         }

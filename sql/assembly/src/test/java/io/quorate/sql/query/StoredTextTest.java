@@ -1,0 +1,48 @@
+package io.quorate.sql.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.ParameterTypes;
+import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a new statement may not say still binds in a stored view or body.
+class StoredTextTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT '(0,0)'::tid > '\\x00'::bytea",
+                "SELECT '(0,0)'::tid IN ('\\x00'::bytea, '\\x01'::bytea)",
+                "SELECT '(0,0)'::tid = ANY (ARRAY['\\x00'::bytea])",
+                "SELECT get_byte('(0,0)'::tid, 0) = 0"
+            })
+    void onlyStoredTextTakesATidAsBytes(String sql) {
+        TestDatabase database = new TestDatabase();
+
+        assertThat(database.bindStored(sql).columns())
+                .extracting(OutputColumn::type)
+                .containsExactly(SqlType.BOOL);
+        StoredQuery body = new StoredQuery(sql, List.of(), List.of());
+        BindContext context = new BindContext(database.schema(), List.of(), SessionFormat.DEFAULT);
+        assertThat(
+                        new Binder(TestDatabase.FUNCTIONS)
+                                .bindBody(
+                                        body,
+                                        Parser.parseStatement(sql),
+                                        context,
+                                        new ParameterTypes(List.of()))
+                                .statement()
+                                .columns())
+                .hasSize(1);
+        assertThatThrownBy(() -> database.bind(sql)).hasMessageContaining("does not exist");
+    }
+}
