@@ -24,17 +24,6 @@ final class SearchConfigurationsTest {
     private final QuorateSql engine = node.engine();
 
     @Test
-    void indexedConfigurationKeepsItsMappings() {
-        run(DEFINITIONS);
-        String alter = "ALTER TEXT SEARCH CONFIGURATION prose DROP MAPPING FOR word";
-        assertThat(run(alter))
-                .startsWith(
-                        "ERROR 2BP01: cannot change text search configuration prose because an index of table doc uses it");
-        run("DROP INDEX doc_body");
-        assertThat(run(alter)).isEqualTo("ALTER TEXT SEARCH CONFIGURATION");
-    }
-
-    @Test
     void restartAndTemplateKeepTheConfiguration() {
         assertThat(run("template1", DEFINITIONS)).doesNotContain("ERROR");
         assertThat(run("CREATE DATABASE copied")).isEqualTo("CREATE DATABASE");

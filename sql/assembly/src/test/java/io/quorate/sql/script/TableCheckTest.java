@@ -183,7 +183,9 @@ final class TableCheckTest {
         Statements.run(
                 session,
                 """
-                CREATE FUNCTION ok(s text) RETURNS bool IMMUTABLE LANGUAGE sql AS 'SELECT true';
+                SET app.refused = 'none';
+                CREATE FUNCTION ok(s text) RETURNS bool IMMUTABLE LANGUAGE sql
+                    AS $$ SELECT s COLLATE "de-x-icu" !~ current_setting('app.refused') $$;
                 CREATE DOMAIN good AS text CHECK (ok(VALUE));
                 CREATE DOMAIN late AS good;
                 CREATE TYPE pair AS (s good, n int);
@@ -196,12 +198,7 @@ final class TableCheckTest {
                 ALTER DOMAIN late ADD CHECK (false) NOT VALID
                 """);
         assertThat(answer("ADMIN CHECK TABLE plain, nested, mixed")).isEqualTo("ADMIN CHECK TABLE");
-        Statements.run(
-                session,
-                """
-                CREATE OR REPLACE FUNCTION ok(s text) RETURNS bool IMMUTABLE LANGUAGE sql
-                    AS $$ SELECT s COLLATE "de-x-icu" !~ '^\\wb' $$
-                """);
+        Statements.run(session, "SET app.refused = '^\\wb'");
         assertThat(List.of("plain", "nested", "mixed"))
                 .allSatisfy(table ->
                         assertThat(answer("ADMIN CHECK TABLE " + table))

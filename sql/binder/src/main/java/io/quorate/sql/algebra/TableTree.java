@@ -25,6 +25,7 @@ public final class TableTree {
     private final List<Expr> keys;
     private final boolean hasTriggers;
     private final boolean rewritesUpdates;
+    private final boolean hasMisplacedRows;
     private final Map<ByteSlice, Member> byPrefix = new HashMap<>();
 
     /// By the number of a member.
@@ -76,6 +77,7 @@ public final class TableTree {
         rewritesUpdates = members.stream().anyMatch(member -> member.table().rewritesUpdates());
         members.forEach(member -> byPrefix.put(member.prefix(), member));
         addPaths(top, List.of());
+        hasMisplacedRows = branches().stream().anyMatch(table -> table.computed().hasUnfitRows());
     }
 
     private void addPaths(Node node, List<Step> path) {
@@ -116,6 +118,11 @@ public final class TableTree {
     /// Whether a member has any.
     public boolean hasTriggers() {
         return hasTriggers;
+    }
+
+    /// Whether an upgrade has found rows outside the bounds of their partitions.
+    public boolean hasMisplacedRows() {
+        return hasMisplacedRows;
     }
 
     public boolean isPartitioned() {

@@ -22,9 +22,14 @@ public final class EarlierRebuilds {
                 || table.isPartitioned()) {
             return List.of();
         }
-        // A rebuild gives an index records and a storage number.
+        // A rebuild gives an index records and a new storage number. CREATE TABLE gives it none,
+        // and
+        // CREATE INDEX the number after its oid.
         return table.secondary().stream()
-                .filter(index -> IndexRecords.isRecorded(index) && index.storage() != 0)
+                .filter(index ->
+                        IndexRecords.isRecorded(index)
+                                && index.storage() != 0
+                                && index.storage() != index.oid() + 1)
                 .toList();
     }
 

@@ -35,7 +35,6 @@ import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.RoleStatement;
-import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
@@ -89,10 +88,7 @@ public final class DdlStatements {
                                     default -> authorized(statement, session);
                                 });
         if (session.changes().known() != before) {
-            boolean replacesRoutine =
-                    statement instanceof ObjectStatement.OnRoutines routines
-                            && routines.command() instanceof RoutineCommand.Create;
-            Recomputation.run(Staleness.ofStatement(before, replacesRoutine, session), session);
+            Recomputation.run(Staleness.ofStatement(before, session), session);
         }
         return tag;
     }

@@ -2,7 +2,6 @@ package io.quorate.sql.plan;
 
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
-import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.algebra.Rel.JoinKind;
@@ -23,6 +22,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// One step of a plan. Its rows are arrays; [#rows] is how many the planner expects.
@@ -598,14 +598,19 @@ public sealed interface PlanNode {
         /// Whether writers must search the table for duplicates, because queries avoid a unique
         /// index. They run no user's function on the rows of others.
         public boolean hasOutdatedKeys(IndexDescriptor index) {
+            return index.unique()
+                    && isAvoided(index)
+                    && expressionsOf(index).stream()
+                            .noneMatch(each -> Exprs.callsRoutine(each.value().expr()));
+        }
+
+        /// Whether queries avoid an index, because its entries may be outdated.
+        public boolean isAvoided(IndexDescriptor index) {
             TableDescriptor table = rows.table();
-            if (!index.unique() || !OutdatedIndexes.mayBeAvoided(table, index)) {
-                return false;
-            }
-            List<Expr> all =
-                    expressionsOf(index).stream().map(each -> each.value().expr()).toList();
-            return all.stream().anyMatch(each -> OutdatedIndexes.isAvoided(table, index, each))
-                    && all.stream().noneMatch(Exprs::callsRoutine);
+            return OutdatedIndexes.mayBeAvoided(table, index)
+                    && expressionsOf(index).stream()
+                            .anyMatch(each ->
+                                    OutdatedIndexes.isAvoided(table, index, each.value().expr()));
         }
     }
 
@@ -623,7 +628,18 @@ public sealed interface PlanNode {
     /// A column that is computed from the others of its row.
     ///
     /// @param inputs the positions of those that it reads
-    record GeneratedColumn(int position, boolean hidden, Scalar value, List<Integer> inputs) {}
+    record GeneratedColumn(int position, boolean hidden, Scalar value, List<Integer> inputs) {
+        /// Whether an update computes the column again. As in PostgreSQL, the column otherwise keeps
+        /// its value, which an earlier body of a function may have computed.
+        ///
+        /// @param isAssigned whether the update sets the column at a position of `table`
+        public boolean isComputedBy(IntPredicate isAssigned, TableDescriptor table) {
+            // A BEFORE trigger can change any input.
+            return table.rewritesUpdates()
+                    || isAssigned.test(position)
+                    || inputs.stream().anyMatch(isAssigned::test);
+        }
+    }
 
     record NamedCheck(BoundCheck.Kind kind, String name, Scalar condition) {}
 }

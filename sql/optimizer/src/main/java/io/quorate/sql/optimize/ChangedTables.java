@@ -9,11 +9,15 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.optimize.tree.TreeExpansion;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.PlanNode.ChangedTable;
 import io.quorate.sql.plan.ReferencedPartitions;
@@ -26,6 +30,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +38,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -133,9 +139,31 @@ final class ChangedTables {
                             each.position(),
                             table.columns().get(each.position()).isHidden(),
                             compiler.compile(value),
-                            Exprs.slots(value).stream().boxed().toList()));
+                            inputsOf(table.columns().get(each.position()), value, table)));
         }
         return compiled;
+    }
+
+    /// Lists the positions of the columns that a generated column reads. Those of a visible one
+    /// follow from its text, since inlining drops the arguments that a function ignores.
+    private static List<Integer> inputsOf(
+            ColumnDescriptor column, Expr value, TableDescriptor table) {
+        BitSet inputs = new BitSet();
+        inputs.or(Exprs.slots(value));
+        String sql = column.defaultSql();
+        if (!column.isHidden() && References.namesRoutine(sql)) {
+            Trees.walk(
+                    Parser.parseExpression(Objects.requireNonNull(sql)),
+                    node -> {
+                        if (node instanceof Expression.ColumnReference name) {
+                            ColumnDescriptor input = table.column(name.last());
+                            if (input != null) {
+                                inputs.set(table.positionOf(input.id()));
+                            }
+                        }
+                    });
+        }
+        return inputs.stream().boxed().toList();
     }
 
     /// Makes the expression of a partial index NULL for the rows outside the index, on which it may fail.

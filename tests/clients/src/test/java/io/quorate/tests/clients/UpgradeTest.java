@@ -356,7 +356,7 @@ class UpgradeTest {
                     "UPDATE seat SET no = 3 - no WHERE no < 3",
                     "UPDATE echo SET word = 'b'");
 
-            // The index's record names the old entry, which the new function cannot compute.
+            // The new function rebuilds an index that an earlier release has written.
             execute(
                     latest,
                     "CREATE OR REPLACE FUNCTION plain(word text) RETURNS text IMMUTABLE RETURN word",

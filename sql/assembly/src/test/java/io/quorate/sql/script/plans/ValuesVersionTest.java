@@ -138,7 +138,8 @@ final class ValuesVersionTest {
             run(definition);
             assertThat(all(session, TO_18))
                     .as(definition)
-                    .contains("keeps the values of PostgreSQL 15");
+                    .contains("ERROR " + sqlState, "Add POSTGRES_VALUES 15");
+            run(TO_18 + " POSTGRES_VALUES 15");
             assertThat(
                             last(
                                     session,
@@ -165,7 +166,7 @@ final class ValuesVersionTest {
                         "t (at timestamptz, day date GENERATED ALWAYS AS (local_day(at)) STORED)",
                         "t (at timestamptz); CREATE INDEX ON t (local_day(at))")) {
             run("CREATE TABLE " + table + "; INSERT INTO t VALUES ('2024-01-01 23:00+00')");
-            assertThat(all(owner, TO_18)).as(table).contains("keeps the values of PostgreSQL 15");
+            assertThat(all(owner, TO_18)).as(table).contains("ERROR 55000");
             run("ADMIN CHECK TABLE t");
             run(TO_18);
             assertThat(last(session, "ADMIN CHECK TABLE t; " + VALUES)).isEqualTo("18");
@@ -183,7 +184,7 @@ final class ValuesVersionTest {
                 CREATE TEMP TABLE t (n numeric CHECK (tiny(n)));
                 INSERT INTO first VALUES (0.1); INSERT INTO t VALUES (0.1)
                 """);
-        assertThat(all(session, TO_18)).contains("keeps the values of PostgreSQL 15");
+        assertThat(all(session, TO_18)).contains("ERROR 20000");
         assertThat(last(session, "SELECT p = n ^ 20 FROM first")).isEqualTo("t");
     }
 
@@ -202,7 +203,8 @@ final class ValuesVersionTest {
         run("CREATE TABLE t AS SELECT to_tsvector('english', 'added') AS words");
         String search = "SELECT count(*) FROM t WHERE words @@ to_tsquery('english', 'added')";
 
-        assertThat(all(session, TO_18)).contains("public.t.words holds their stems");
+        assertThat(all(session, TO_18))
+                .contains("ERROR 55000: column public.t.words holds the stems");
         assertThat(last(session, VALUES)).isEqualTo("15");
         assertThat(last(session, search)).isEqualTo("1");
 

@@ -143,6 +143,7 @@ public final class TableTrees {
                 .filter(check ->
                         hasRole
                                 && check.validated()
+                                && !table.computed().hasUnfitRows()
                                 && !UnboundText.isMarked(check.expressionSql()))
                 .filter(check ->
                         table.oid() == root.oid()

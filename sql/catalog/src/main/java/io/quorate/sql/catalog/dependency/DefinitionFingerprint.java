@@ -59,7 +59,7 @@ public final class DefinitionFingerprint {
         boolean hasRoutine = closure.hasRoutine();
         for (DependencyClosure.Member member : closure.members()) {
             CatalogObject object = closure.object(member);
-            print.add(object, member, hasRoutine);
+            print.add(object, member, hasRoutine, closure.inspectsTypes());
             if (closure.isFoundByName(object)) {
                 print.put(Aspect.CODE, object.oid(), NAME_PART, object.name());
             }
@@ -80,15 +80,18 @@ public final class DefinitionFingerprint {
 
     /// Returns the aspects in which a computation differs between two versions of one database.
     ///
-    /// As in PostgreSQL, new code leaves stored results alone. The exception is an index that
-    /// computes with an enum or a composite type: a migration may change the type, which rebuilds the index,
-    /// and only then adapt the routine.
+    /// As in PostgreSQL, new code leaves a generated column alone, whose values are stored data.
     public static Set<Aspect> liveChanges(Computation computation, Schema before, Schema after) {
-        DependencyClosure old = DependencyClosure.of(computation, before);
-        DependencyClosure now = DependencyClosure.of(computation, after);
+        return liveChanges(computation, before, after, true);
+    }
+
+    /// @param guesses whether an unqualified name in a quoted body may be in any schema
+    public static Set<Aspect> liveChanges(
+            Computation computation, Schema before, Schema after, boolean guesses) {
+        DependencyClosure old = DependencyClosure.of(computation, before, guesses);
+        DependencyClosure now = DependencyClosure.of(computation, after, guesses);
         Set<Aspect> changes = of(now, IdMap.SAME).changesSince(of(old, IdMap.SAME));
-        if (computation.kind() != Computation.Kind.INDEX
-                || !(old.hasAlterableType() || now.hasAlterableType())) {
+        if (computation.kind() == Computation.Kind.GENERATED_COLUMN) {
             changes.remove(Aspect.CODE);
         }
         return changes;
@@ -112,7 +115,9 @@ public final class DefinitionFingerprint {
 
     private static DefinitionFingerprint ofObject(CatalogObject object, Schema schema) {
         DefinitionFingerprint print = new DefinitionFingerprint(schema, IdMap.SAME);
-        print.add(object, new DependencyClosure.Member(object.oid(), 0, false), true);
+        print.add(object, new DependencyClosure.Member(object.oid(), 0, false), true, true);
+        // A view has its query only as a source of rows.
+        print.add(object, new DependencyClosure.Member(object.oid(), 0, true), true, true);
         return print;
     }
 
@@ -123,12 +128,16 @@ public final class DefinitionFingerprint {
                 schema.hasExactLocales());
     }
 
-    private void add(CatalogObject object, DependencyClosure.Member member, boolean hasRoutine) {
+    private void add(
+            CatalogObject object,
+            DependencyClosure.Member member,
+            boolean hasRoutine,
+            boolean inspectsTypes) {
         addFields(RowField.of(object, schema), member, hasRoutine && !member.isRead());
         if (hasRoutine && object instanceof TypeDescriptor.EnumType type) {
             type.labels().forEach(each -> put(Aspect.NAMES, type.oid(), each.order(), each.text()));
         }
-        List<?> code = codeOf(object, member, hasRoutine);
+        List<?> code = codeOf(object, member, inspectsTypes);
         if (!code.isEmpty()) {
             put(Aspect.CODE, object.oid(), 0, code);
         }
@@ -164,7 +173,7 @@ public final class DefinitionFingerprint {
 
     /// Returns an object's part of [Aspect#CODE]. A new kind of object has to state that here.
     private List<?> codeOf(
-            CatalogObject object, DependencyClosure.Member member, boolean hasRoutine) {
+            CatalogObject object, DependencyClosure.Member member, boolean inspectsTypes) {
         return switch (object.catalogKind()) {
             case ROUTINE -> codeOf(((RoutineDescriptor) object).renumbered(ids));
             case OPERATOR -> List.of(ids.id(((OperatorDescriptor) object).function()));
@@ -175,7 +184,7 @@ public final class DefinitionFingerprint {
                             ? List.of(((ViewDescriptor) object).query().renumbered(ids).sql())
                             : List.of();
             // A routine can list an enum's labels, and catch the error of a domain's check.
-            case TYPE -> hasRoutine ? valuesOf((TypeDescriptor) object) : List.of();
+            case TYPE -> inspectsTypes ? valuesOf((TypeDescriptor) object) : List.of();
             case TABLE, SEQUENCE, EXTENSION, SCHEMA, DATABASE, ROLE, PUBLICATION, SUBSCRIPTION ->
                     List.of();
         };

@@ -45,8 +45,15 @@ public final class DependencyClosure {
     /// The operators that most bodies apply to built-in types.
     private static final Pattern COMMON_OPERATOR = Pattern.compile("[-+*/<>=!|]{1,2}");
 
+    /// The words by which code lists the labels of an enum, or learns that a type refuses a value.
+    private static final Pattern TYPE_INSPECTION =
+            Pattern.compile(
+                    "enum_|pg_enum|pg_input_|\\b(exception|execute|json_(value|query|table))\\b",
+                    Pattern.CASE_INSENSITIVE);
+
     private final Schema schema;
     private final boolean followsReads;
+    private final boolean guesses;
     private final Set<Member> members = new LinkedHashSet<>();
     private final Map<Long, CatalogObject> objects = new LinkedHashMap<>();
     private final Deque<Member> pending = new ArrayDeque<>();
@@ -58,6 +65,7 @@ public final class DependencyClosure {
     private final Set<Long> named = new HashSet<>();
 
     private boolean hasQuotedBody;
+    private boolean inspectsTypes;
 
     /// Whether a routine computes names with EXECUTE, and so may use any routine or type.
     private boolean isOpen;
@@ -68,7 +76,8 @@ public final class DependencyClosure {
     /// @param isRead whether a relation's rows are read. Otherwise it stands for its row type
     record Member(long oid, int field, boolean isRead) {}
 
-    private DependencyClosure(Schema schema, boolean followsReads) {
+    private DependencyClosure(Schema schema, boolean followsReads, boolean guesses) {
+        this.guesses = guesses;
         this.schema = schema;
         this.followsReads = followsReads;
     }
@@ -76,8 +85,15 @@ public final class DependencyClosure {
     /// Returns the closure of a computation. Only that of an index has the relations that its
     /// routines read: stored rows need not agree with such a routine, whatever the definitions are.
     public static DependencyClosure of(Computation computation, Schema schema) {
+        return of(computation, schema, true);
+    }
+
+    /// @param guesses whether an unqualified name in a quoted body may be in any schema. Every role
+    ///     with a schema of its own can add objects to such a closure
+    static DependencyClosure of(Computation computation, Schema schema, boolean guesses) {
         DependencyClosure closure =
-                new DependencyClosure(schema, computation.kind() == Computation.Kind.INDEX);
+                new DependencyClosure(
+                        schema, computation.kind() == Computation.Kind.INDEX, guesses);
         closure.addInputs(computation);
         closure.addTargets(References.targetsOf(computation.sql()));
         return closure.complete();
@@ -85,7 +101,7 @@ public final class DependencyClosure {
 
     /// Returns the closure of some objects, which has them too.
     public static DependencyClosure ofObjects(Collection<Long> oids, Schema schema) {
-        DependencyClosure closure = new DependencyClosure(schema, true);
+        DependencyClosure closure = new DependencyClosure(schema, true, true);
         oids.forEach(closure::addWhole);
         return closure.complete();
     }
@@ -108,22 +124,9 @@ public final class DependencyClosure {
         return objects().stream().anyMatch(RoutineDescriptor.class::isInstance);
     }
 
-    /// The oids of the composite types and relations whose fields are used.
-    public List<Long> typesWithFields() {
-        return objects().stream()
-                .filter(each -> !RowField.of(each, schema).isEmpty())
-                .map(CatalogObject::oid)
-                .toList();
-    }
-
-    /// Whether it computes with a type whose change rebuilds indexes: an enum, a composite or a row type.
-    public boolean hasAlterableType() {
-        return members.stream()
-                .filter(each -> !each.isRead())
-                .map(this::object)
-                .anyMatch(each ->
-                        each instanceof TypeDescriptor.EnumType
-                                || !RowField.of(each, schema).isEmpty());
+    /// Whether its code may see which labels an enum has, or which values a domain admits.
+    boolean inspectsTypes() {
+        return inspectsTypes;
     }
 
     /// Whether all code in the closure belongs to roles that have the privileges of `role`. Running
@@ -257,13 +260,15 @@ public final class DependencyClosure {
                     routine.withBody(new RoutineDescriptor.Source(RoutineDescriptor.SQL, "")));
         }
         if (routine.body() instanceof RoutineDescriptor.Source source && !routine.isConstructor()) {
-            followNames(new QuotedBody(routine, source.text(), schema));
+            inspectsTypes |= TYPE_INSPECTION.matcher(source.text()).find();
+            followNames(new QuotedBody(routine, source.text(), schema, guesses));
         }
         return targetsOf(routine);
     }
 
     /// Adds the relations that a query reads, and returns the query's other targets.
     private List<Reference.Target> followQuery(StoredQuery query) {
+        inspectsTypes |= TYPE_INSPECTION.matcher(query.sql()).find();
         query.sources().forEach(source -> add(source.oid(), 0, true));
         return query.isBound() ? List.of(new Reference.Sql(query.sql(), true)) : List.of();
     }

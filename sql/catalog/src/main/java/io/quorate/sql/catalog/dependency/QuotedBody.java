@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// schema, in `public` and in the routine's `search_path`, and failing that in all schemas.
 final class QuotedBody {
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_$]+");
+    private static final Pattern OPERATOR = Pattern.compile("[-+*/<>=~!@#%^&|`?]+");
     private static final Token NO_TOKEN = new Token(TokenKind.END, "", null, 0, 0, 0);
 
     private final Schema schema;
@@ -35,8 +36,11 @@ final class QuotedBody {
     private final Set<CatalogObject> used = new LinkedHashSet<>();
     private final Set<CatalogObject> read = new LinkedHashSet<>();
     private final boolean isDynamic;
+    private final boolean guesses;
 
-    QuotedBody(RoutineDescriptor routine, String text, Schema schema) {
+    /// @param guesses whether an unqualified name may be in any schema
+    QuotedBody(RoutineDescriptor routine, String text, Schema schema, boolean guesses) {
+        this.guesses = guesses;
         this.schema = schema;
         likelySchemas.add(routine.schema());
         routine.attributes().settings().stream()
@@ -51,6 +55,12 @@ final class QuotedBody {
             isInDeclarations = token.is("declare") || (isInDeclarations && !token.is("begin"));
             if (token.kind() == TokenKind.STRING) {
                 wordsIn(token.text()).forEach(this::addWordOfString);
+                if (isDynamic) {
+                    OPERATOR.matcher(token.text())
+                            .results()
+                            .forEach(symbol ->
+                                    used.addAll(named(CatalogKind.OPERATOR, null, symbol.group())));
+                }
             } else if (token.kind() == TokenKind.OPERATOR || token.kind() == TokenKind.SYMBOL) {
                 used.addAll(named(CatalogKind.OPERATOR, null, token.text()));
             } else if (token.isLabel()) {
@@ -143,9 +153,12 @@ final class QuotedBody {
                 .filter(configuration -> configuration.name().equals(word))
                 .forEach(used::add);
         if (isDynamic) {
+            words.add(word);
+            read.addAll(named(CatalogKind.TABLE, null, word));
             for (CatalogKind kind :
                     List.of(CatalogKind.ROUTINE, CatalogKind.TYPE, CatalogKind.TABLE)) {
-                used.addAll(schema.objectsNamed(kind, null, word));
+                used.addAll(
+                        guesses ? schema.objectsNamed(kind, null, word) : named(kind, null, word));
             }
         }
     }
@@ -159,7 +172,7 @@ final class QuotedBody {
                         .sorted()
                         .flatMap(each -> schema.objectsNamed(kind, each, name).stream())
                         .toList();
-        return likely.isEmpty() ? schema.objectsNamed(kind, null, name) : likely;
+        return likely.isEmpty() && guesses ? schema.objectsNamed(kind, null, name) : likely;
     }
 
     private Token token(int at) {

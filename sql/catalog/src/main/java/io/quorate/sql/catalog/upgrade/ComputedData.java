@@ -41,6 +41,12 @@ public record ComputedData(
         return outdated.contains(Entries.of(index));
     }
 
+    /// Whether the upgrade has found problems, among which may be rows that violate a check or lie
+    /// outside their partition. Queries then rely on neither.
+    public boolean hasUnfitRows() {
+        return rowsVersion < LAST_CORRECTION && !problems.isEmpty();
+    }
+
     public ComputedData withOutdated(IndexDescriptor index) {
         return withOutdated(
                 Stream.concat(outdated.stream(), Stream.of(Entries.of(index))).distinct().toList());

@@ -82,7 +82,9 @@ final class BoundChecks {
         }
         for (CheckDescriptor check : table.checks()) {
             // Unbound text may have meant other values under other settings.
-            if (check.validated() && !UnboundText.isMarked(check.expressionSql())) {
+            if (check.validated()
+                    && !UnboundText.isMarked(check.expressionSql())
+                    && !table.computed().hasUnfitRows()) {
                 checks.add(binder.bindCheck(check.expressionSql(), table));
             }
         }

@@ -184,16 +184,20 @@ final class ComputedDataCheck {
         }
     }
 
+    /// A function that is inlined into immutable built-ins reads no setting. If its index differs,
+    /// an earlier release has replaced the function without a rebuild.
     private boolean dependsOnApplication(IndexDescriptor index) {
-        return Computation.ofIndex(index, table).stream().anyMatch(this::dependsOnApplication);
+        return expressionsOf(index).stream()
+                .anyMatch(each -> Exprs.callsRoutine(each) || readsSetting(each));
     }
 
     /// Whether a user's function or a setting, other than the digits of floats, is involved.
     private boolean dependsOnApplication(Computation computation) {
-        if (DependencyClosure.of(computation, schema).hasRoutine()) {
-            return true;
-        }
-        Expr expression = bound(computation);
+        return DependencyClosure.of(computation, schema).hasRoutine()
+                || readsSetting(bound(computation));
+    }
+
+    private static boolean readsSetting(Expr expression) {
         return !Exprs.isImmutable(expression) || OutdatedIndexes.printsBytes(expression);
     }
 

@@ -4,8 +4,8 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -37,10 +37,12 @@ import java.util.stream.Stream;
 /// Mends the outdated results of one table, in the session's transaction. It computes stored columns
 /// again, validates checks and partition bounds, and rebuilds indexes.
 ///
-/// A change of the database's values fails with whatever fails here, and a new collation fails if
-/// rows violate a constraint. Any other change succeeds in PostgreSQL whatever becomes of the
-/// results, and a migration may repair a function in its next statement. A failure is then a warning,
-/// and its index is listed as outdated, so that queries avoid it and the cluster's health names it.
+/// The statement fails with whatever fails here. An index that it cannot evaluate at all is instead
+/// listed as outdated, so that queries avoid it and the cluster's health names it:
+///
+/// - The caller may not run the index's code. The table then refuses new rows until REINDEX.
+/// - A quoted body names an object that is missing, as between the DROP and the CREATE of a function
+///   that it calls. The statement that brings the name back rebuilds the index.
 public final class Recomputation {
     /// The classes of SQLSTATE that blame the transaction or the cluster. A user's function may raise any other.
     private static final Set<String> FATAL_CLASSES =
@@ -133,26 +135,18 @@ public final class Recomputation {
         return !causes.isEmpty() && attempt(causes, () -> rewriteFor(causes));
     }
 
-    /// Whether a stored column has to be computed again. Warns of one that differs and stays.
+    /// Whether a stored column has to be computed again.
     private boolean needsNewValues(Outdated column) {
-        if (column.has(Aspect.RULES)) {
-            return true;
+        boolean[] differs = {column.has(Aspect.RULES)};
+        if (!differs[0]) {
+            attempt(
+                    List.of(column),
+                    () ->
+                            differs[0] =
+                                    StoredRows.differ(
+                                            Set.of(column.computation().name()), table(), session));
         }
-        boolean follows = Staleness.needsNewValues(column.aspects(), column.closure());
-        boolean[] differs = {false};
-        attempt(
-                List.of(column),
-                () ->
-                        differs[0] =
-                                StoredRows.differ(
-                                        Set.of(column.computation().name()), table(), session));
-        if (differs[0] && !follows) {
-            session.warn(
-                    "01000",
-                    "%s keeps values that its expression no longer gives; an UPDATE to DEFAULT computes them again"
-                            .formatted(described(column)));
-        }
-        return differs[0] && follows;
+        return differs[0];
     }
 
     private void rewriteFor(List<Outdated> causes) {
@@ -224,33 +218,47 @@ public final class Recomputation {
             return;
         }
         String name = "index \"" + index.name() + "\"";
+        List<DependencyClosure> closures =
+                Computation.ofIndex(index, table()).stream()
+                        .map(each -> DependencyClosure.of(each, changes.known()))
+                        .toList();
+        if (!closures.stream().allMatch(each -> mayRun(each, oid, session))
+                && causes.stream().noneMatch(each -> each.has(Aspect.RULES))
+                && causes.stream().anyMatch(staleness::isCertain)) {
+            listAsOutdated(index);
+            session.notice(
+                    "00000",
+                    "%s refuses new and changed rows until its owner runs REINDEX on %s"
+                            .formatted(session.described(table()), name));
+            return;
+        }
         boolean isRebuilt =
                 attempt(
                         causes,
-                        name + " is out of date and needs REINDEX",
+                        name,
                         () -> {
-                            Computation.ofIndex(index, table())
-                                    .forEach(each ->
-                                            requireTrust(
-                                                    DependencyClosure.of(each, changes.known()),
-                                                    oid));
+                            closures.forEach(each -> requireTrust(each, oid));
                             if (staleness.occasion() != Occasion.STATEMENT) {
                                 announce(name, causes);
                             }
                             IndexRebuilds.recompute(oid, index, session);
                         });
-        if (!isRebuilt && changes.allows(ClusterFeature.COMPUTED_DATA)) {
-            changes.put(table().withComputed(table().computed().withOutdated(index)));
+        if (!isRebuilt) {
+            listAsOutdated(index);
         }
     }
 
-    private boolean attempt(List<Outdated> causes, Runnable work) {
-        return attempt(
-                causes, described(causes.getFirst()) + " may not hold for the stored rows", work);
+    private void listAsOutdated(IndexDescriptor index) {
+        changes.put(table().withComputed(table().computed().withOutdated(index)));
     }
 
-    /// Runs work, and returns whether it has succeeded. Takes it back and warns if it fails harmlessly.
-    private boolean attempt(List<Outdated> causes, String warning, Runnable work) {
+    private boolean attempt(List<Outdated> causes, Runnable work) {
+        return attempt(causes, described(causes.getFirst()), work);
+    }
+
+    /// Runs work on an object. Takes it back and returns false if the statement has left the
+    /// object's code with a name that leads nowhere.
+    private boolean attempt(List<Outdated> causes, String object, Runnable work) {
         SchemaTransaction.Mark mark = changes.mark();
         TemporaryObjects.State temporary = changes.temporary().mark();
         try {
@@ -267,50 +275,60 @@ public final class Recomputation {
             if (!blamesDefinition(failure)) {
                 throw failure;
             }
-            QuorateException shown = visible(failure);
-            if (causes.stream().anyMatch(each -> failsStatement(each, failure))) {
-                throw shown;
+            if (staleness.changesOnlyNames() && isUnresolvedName(failure)) {
+                changes.rollbackTo(mark);
+                changes.temporary().rollbackTo(temporary);
+                return false;
             }
-            changes.rollbackTo(mark);
-            changes.temporary().rollbackTo(temporary);
-            session.warn("01000", warning + ": " + shown.message());
-            return false;
+            QuorateException shown = visible(failure);
+            // A violation names its constraint.
+            throw shown.hint() != null || shown.sqlState().startsWith("23")
+                    ? shown
+                    : shown.withHint(
+                            "The change affects %s. Correct the rows or drop that object first."
+                                    .formatted(object));
         }
     }
 
-    private boolean failsStatement(Outdated cause, QuorateException failure) {
-        return cause.has(Aspect.RULES)
-                ? cause.kind() != Kind.DOMAIN_CHECK
-                : staleness.occasion() == Occasion.STATEMENT
-                        && cause.has(Aspect.COLLATION)
-                        && cause.kind() != Kind.INDEX
-                        && failure.sqlState().startsWith("23");
+    private static boolean isUnresolvedName(QuorateException failure) {
+        return failure.code() == ErrorCode.INVALID_SCHEMA_NAME
+                || (failure.sqlState().startsWith("42")
+                        && failure.code() != ErrorCode.INSUFFICIENT_PRIVILEGE);
     }
 
     /// Returns a failure without the values of rows, unless the caller has the owner's privileges.
     private QuorateException visible(QuorateException failure) {
-        if (session.principal().hasPrivilegesOf(changes.known().ownerOf(oid))) {
+        if (session.principal().hasPrivilegesOf(changes.known().ownerOf(oid))
+                || (failure.context() == null
+                        && failure.code() == ErrorCode.INSUFFICIENT_PRIVILEGE)) {
             return failure;
         }
-        boolean namesOnlyObjects =
-                failure.context() == null
-                        && (failure.sqlState().startsWith("23")
-                                || failure.code() == ErrorCode.INSUFFICIENT_PRIVILEGE);
+        boolean namesOnlyObjects = failure.context() == null && failure.sqlState().startsWith("23");
         return new QuorateException(
                 failure.code(),
                 namesOnlyObjects
                         ? failure.message()
-                        : "its expression fails with SQLSTATE " + failure.sqlState());
+                        : "an expression of %s fails with SQLSTATE %s"
+                                .formatted(session.described(table()), failure.sqlState()));
     }
 
     /// Throws 42501 if a caller without an owner's privileges would make the code of a third role, or
     /// its own, run with them. The owner of a type could otherwise become that of any table which
     /// uses the type.
     static void requireTrust(DependencyClosure closure, long object, DdlSession session) {
-        long owner = session.changes().known().ownerOf(object);
-        if (!session.principal().hasPrivilegesOf(owner) && !closure.isTrustedBy(owner)) {
-            throw Principal.refusal("only its owner may run the code of other roles that it uses");
+        if (!mayRun(closure, object, session)) {
+            CatalogObject owned =
+                    Check.present(session.changes().known().object(object), "it computes");
+            throw Principal.refusal(
+                            "the change affects %s %s, and only its owner may run the code of other roles that it uses"
+                                    .formatted(owned.noun(), owned.name()))
+                    .withHint("Run the statement as a role that has that owner's privileges.");
         }
+    }
+
+    private static boolean mayRun(DependencyClosure closure, long object, DdlSession session) {
+        long owner = session.changes().known().ownerOf(object);
+        return session.principal().hasPrivilegesOf(owner) || closure.isTrustedBy(owner);
     }
 
     private void requireTrust(DependencyClosure closure, long object) {

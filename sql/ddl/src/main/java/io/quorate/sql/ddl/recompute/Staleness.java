@@ -2,14 +2,10 @@ package io.quorate.sql.ddl.recompute;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.bind.DefinitionBinder;
-import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -19,7 +15,6 @@ import io.quorate.sql.catalog.dependency.Computation;
 import io.quorate.sql.catalog.dependency.DefinitionFingerprint;
 import io.quorate.sql.catalog.dependency.DefinitionFingerprint.Aspect;
 import io.quorate.sql.catalog.dependency.DependencyClosure;
-import io.quorate.sql.catalog.dependency.Dependents;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import java.util.ArrayList;
@@ -31,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the computations whose stored results are outdated by the step from an earlier schema to
 /// the session's. A computation is outdated if the [DefinitionFingerprint] of its [DependencyClosure] differs.
@@ -44,6 +40,9 @@ public final class Staleness {
     private final Collection<TableDescriptor> candidates;
     private final Function<Computation, Set<Aspect>> changes;
     private final String cause;
+
+    /// Null unless the occasion is a statement.
+    private final @Nullable StatementChanges statement;
 
     /// What has led from the earlier schema to the present one.
     enum Occasion {
@@ -69,7 +68,9 @@ public final class Staleness {
             Schema formerRules,
             Collection<TableDescriptor> candidates,
             Function<Computation, Set<Aspect>> changes,
-            String cause) {
+            String cause,
+            @Nullable StatementChanges statement) {
+        this.statement = statement;
         this.session = session;
         this.occasion = occasion;
         this.formerRules = formerRules;
@@ -79,60 +80,16 @@ public final class Staleness {
     }
 
     /// Compares the schema that a DDL statement leaves with the one that it found.
-    ///
-    /// @param replacesRoutine whether the statement is CREATE FUNCTION or its like
-    public static Staleness ofStatement(
-            Schema before, boolean replacesRoutine, DdlSession session) {
-        Schema after = session.changes().known();
-        List<CatalogObject> changed = new ArrayList<>();
-        String cause = "";
-        for (Change<Long, CatalogObject> change : after.objects().changesSince(before.objects())) {
-            CatalogObject old = change.before();
-            CatalogObject now = change.after();
-            Set<Aspect> aspects =
-                    old == null || now == null
-                            ? Set.of()
-                            : DefinitionFingerprint.changesOf(old, before, now, after);
-            // A quoted body may have meant another type by the name that this one has now.
-            boolean isNewType =
-                    now instanceof TypeDescriptor.CompositeType type
-                            && !(old instanceof TypeDescriptor former
-                                    && former.name().equals(type.name())
-                                    && former.schema().equals(type.schema()));
-            boolean counts =
-                    replacesRoutine
-                            ? now instanceof RoutineDescriptor && !aspects.isEmpty()
-                            : isNewType || aspects.stream().anyMatch(each -> each != Aspect.CODE);
-            if (now != null && counts) {
-                if (changed.isEmpty()) {
-                    cause =
-                            (aspects.contains(Aspect.COLLATION)
-                                            ? "the new collation in "
-                                            : "the change of ")
-                                    + (now instanceof Relation relation
-                                            ? session.described(relation)
-                                            : now.noun() + " " + now.name());
-                }
-                changed.add(now);
-            }
-        }
+    public static Staleness ofStatement(Schema before, DdlSession session) {
+        StatementChanges statement = new StatementChanges(before, session);
         return new Staleness(
                 session,
                 Occasion.STATEMENT,
-                after,
-                changed.isEmpty() ? List.of() : Dependents.computingWith(changed, after),
-                computation -> {
-                    if (replacesRoutine && computation.kind() != Computation.Kind.INDEX) {
-                        return Set.of();
-                    }
-                    Set<Aspect> aspects =
-                            DefinitionFingerprint.liveChanges(computation, before, after);
-                    if (!replacesRoutine) {
-                        aspects.remove(Aspect.CODE);
-                    }
-                    return aspects;
-                },
-                cause);
+                session.changes().known(),
+                statement.candidates(),
+                statement::changesOf,
+                statement.cause(),
+                statement);
     }
 
     /// Compares the session's database with the same objects under another database's rules.
@@ -147,7 +104,8 @@ public final class Staleness {
                 former,
                 DefinitionFingerprint.differInRules(former, live) ? live.tables() : List.of(),
                 _ -> Set.of(Aspect.RULES),
-                valuesOf(live));
+                valuesOf(live),
+                null);
     }
 
     /// Compares restored tables with their originals.
@@ -188,7 +146,8 @@ public final class Staleness {
                                             DefinitionFingerprint.of(
                                                     DependencyClosure.of(old, past).closed(), ids));
                 },
-                "the present definitions");
+                "the present definitions",
+                null);
     }
 
     private static Schema withRulesOf(DatabaseDescriptor source, SchemaTransaction changes) {
@@ -218,6 +177,16 @@ public final class Staleness {
                 || (!changes.isEmpty() && !closure.hasRoutine());
     }
 
+    /// Whether a statement has only created, dropped or renamed objects.
+    boolean changesOnlyNames() {
+        return statement != null && statement.changesOnlyNames();
+    }
+
+    /// Whether a computation is known to use a changed definition, and not only one of its name.
+    boolean isCertain(Outdated outdated) {
+        return statement == null || statement.isCertain(outdated.computation());
+    }
+
     Occasion occasion() {
         return occasion;
     }
@@ -238,13 +207,14 @@ public final class Staleness {
                     table.isPartitioned() ? List.<Computation>of() : Computation.in(table, live)) {
                 Cancellation.step();
                 Set<Aspect> aspects = aspectsOf(computation, table);
-                if (!aspects.isEmpty()) {
+                if (aspects.isEmpty()) {
+                    continue;
+                }
+                DependencyClosure closure = DependencyClosure.of(computation, live);
+                if (computation.kind() != Computation.Kind.GENERATED_COLUMN
+                        || needsNewValues(aspects, closure)) {
                     found.computeIfAbsent(table.oid(), _ -> new ArrayList<>())
-                            .add(
-                                    new Outdated(
-                                            computation,
-                                            aspects,
-                                            DependencyClosure.of(computation, live)));
+                            .add(new Outdated(computation, aspects, closure));
                 }
             }
         }

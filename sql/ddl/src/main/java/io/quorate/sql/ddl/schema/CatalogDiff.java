@@ -24,7 +24,6 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.dependency.Computation;
 import io.quorate.sql.catalog.dependency.DefinitionFingerprint;
-import io.quorate.sql.catalog.dependency.DefinitionFingerprint.Aspect;
 import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.CommentTarget;
@@ -240,12 +239,19 @@ final class CatalogDiff {
         }
     }
 
-    /// Makes a change of a type's fields conflict with a computation that begins to use that type,
-    /// also inside a routine. Neither change would otherwise see the other, and mend the results.
+    /// Makes a change of code or of a type's fields conflict with a computation that begins to use
+    /// that object, also inside a routine. Neither change would otherwise see the other, and mend
+    /// the results.
     private void noteFields(@Nullable Object was, @Nullable Object is) {
+        if (was instanceof DatabaseDescriptor old && is instanceof DatabaseDescriptor now) {
+            old.searchConfigurations().stream()
+                    .filter(each -> !now.searchConfigurations().contains(each))
+                    .forEach(each -> footprint.exclusive().add(Footprint.fields(each.oid())));
+        }
         if (!(is instanceof TableDescriptor
                 || is instanceof ViewDescriptor
-                || is instanceof TypeDescriptor)) {
+                || is instanceof TypeDescriptor
+                || is instanceof RoutineDescriptor)) {
             return;
         }
         CatalogObject now = (CatalogObject) is;
@@ -253,8 +259,7 @@ final class CatalogDiff {
         Schema schema = after.schema(scope);
         List<Computation> known = List.of();
         if (was instanceof CatalogObject old) {
-            Set<Aspect> changes = DefinitionFingerprint.changesOf(old, oldSchema, now, schema);
-            if (changes.contains(Aspect.ATTRIBUTES) || changes.contains(Aspect.COLLATION)) {
+            if (!DefinitionFingerprint.changesOf(old, oldSchema, now, schema).isEmpty()) {
                 footprint.exclusive().add(Footprint.fields(now.oid()));
             }
             known = Computation.definedBy(old);
@@ -266,7 +271,7 @@ final class CatalogDiff {
                         .changesSince(before.objects(scope).routines())
                         .isEmpty();
         if (hasNewCode || !textsOf(known).containsAll(textsOf(computations))) {
-            without(typesIn(computations, schema), typesIn(known, oldSchema))
+            without(objectsIn(computations, schema), objectsIn(known, oldSchema))
                     .forEach(oid -> footprint.shared().add(Footprint.fields(oid)));
         }
     }
@@ -275,10 +280,11 @@ final class CatalogDiff {
         return computations.stream().map(Computation::sql).toList();
     }
 
-    private static Set<Long> typesIn(List<Computation> computations, Schema schema) {
+    private static Set<Long> objectsIn(List<Computation> computations, Schema schema) {
         Set<Long> oids = new HashSet<>();
-        computations.forEach(
-                each -> oids.addAll(DependencyClosure.of(each, schema).typesWithFields()));
+        for (Computation each : computations) {
+            DependencyClosure.of(each, schema).objects().forEach(used -> oids.add(used.oid()));
+        }
         return oids;
     }
 

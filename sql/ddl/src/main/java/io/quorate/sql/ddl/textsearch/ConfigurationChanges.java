@@ -6,38 +6,27 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.NamespaceDescriptor;
-import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor.Mapping;
-import io.quorate.sql.catalog.dependency.Uses;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.parse.Parser;
-import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.AlterSearchMapping;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateSearchConfiguration;
 import io.quorate.sql.parse.ast.ObjectStatement.MappingChange;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.textsearch.Dictionary;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import io.quorate.sql.textsearch.token.TokenType;
-import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TextSearchTypes;
 import java.util.Arrays;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE and ALTER TEXT SEARCH CONFIGURATION, and the lookups for DROP and COMMENT.
@@ -93,8 +82,6 @@ public record ConfigurationChanges(DdlSession session) {
             mappings.compute(type, (_, _) -> changed.isEmpty() ? null : changed);
         }
         if (!stored(mappings).equals(configuration.mappings())) {
-            refuseIndexed(configuration);
-            warnOfIndirectUse(configuration);
             session.changes().put(configuration.withMappings(stored(mappings)));
         }
     }
@@ -162,59 +149,6 @@ public record ConfigurationChanges(DdlSession session) {
                             .toList();
             case DROP, DROP_IF_EXISTS -> List.of();
         };
-    }
-
-    /// An update finds a row's old index entries by computing them again, so an indexed expression must keep its values.
-    private void refuseIndexed(TextSearchDescriptor configuration) {
-        Use target = new Use(configuration.oid(), 0);
-        for (TableDescriptor table : schema().referrersOf(configuration, TableDescriptor.class)) {
-            if (table.columns().stream()
-                    .anyMatch(column ->
-                            column.isHidden()
-                                    && Uses.of(column.defaultSql(), schema()).contains(target))) {
-                throw new QuorateException(
-                                ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
-                                "cannot change %s because an index of %s uses it"
-                                        .formatted(
-                                                described(configuration), session.described(table)))
-                        .withHint("Drop the index first, and create it again afterwards.");
-            }
-        }
-    }
-
-    /// The catalog does not show which configuration a user's function or a `regconfig` column supplies.
-    private void warnOfIndirectUse(TextSearchDescriptor configuration) {
-        for (TableDescriptor table : schema().tables()) {
-            if (table.columns().stream().anyMatch(column -> mayUseAny(column, table))) {
-                session.warn(
-                        "01000",
-                        "an index of %s may use %s; if it does, run REINDEX"
-                                .formatted(session.described(table), described(configuration)));
-            }
-        }
-    }
-
-    private boolean mayUseAny(ColumnDescriptor indexed, TableDescriptor table) {
-        String sql = indexed.defaultSql();
-        if (sql == null
-                || !indexed.isHidden()
-                || !indexed.type().sameTypeAs(TextSearchTypes.TSVECTOR)) {
-            return false;
-        }
-        Set<String> read = new HashSet<>();
-        Trees.walk(
-                Parser.parseExpression(sql),
-                node -> {
-                    if (node instanceof Expression.ColumnReference column) {
-                        read.add(column.last());
-                    }
-                });
-        return table.columns().stream()
-                        .anyMatch(column ->
-                                read.contains(column.name())
-                                        && column.type().sameTypeAs(SqlType.REGCONFIG))
-                || Uses.of(sql, schema()).stream()
-                        .anyMatch(target -> schema().routine(target.object()) != null);
     }
 
     private Map<TokenType, List<Long>> mappingsOf(long configuration) {

@@ -349,6 +349,7 @@ final class ConstraintChecker {
         TableWriter shared = gone.writerOfFirst();
         TableWriter writer =
                 shared != null ? shared : TableWriter.ofAction(dependent.table(), frame);
+        writer.assigns(dependent.positions());
         int width = dependent.table().rows().table().columns().size();
         boolean deletes = action == Action.CASCADE && change.newRow() == null;
         Triggers triggers = Triggers.of(dependent.table(), frame);

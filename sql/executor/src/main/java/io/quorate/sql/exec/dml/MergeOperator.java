@@ -60,6 +60,11 @@ public final class MergeOperator extends ChangeOperator {
     @Override
     void change() {
         TableWriter writer = TableWriter.of(node.table(), frame());
+        for (PlanNode.MergeBranch branch : node.branches()) {
+            if (branch.action() instanceof PlanNode.MergeAction.Update update) {
+                writer.assigns(update.positions());
+            }
+        }
         beginTriggers();
         Rechecker rechecker = Rechecker.ofRun(node.recheck(), frame());
         if (frame().run().goesRowByRow(node)) {

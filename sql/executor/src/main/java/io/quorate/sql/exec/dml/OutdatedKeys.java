@@ -1,9 +1,15 @@
 package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.Computation;
+import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
@@ -25,6 +31,36 @@ import org.jspecify.annotations.Nullable;
 /// rebuild instead could take forever: it waits for open writers, and a held upgrade never starts it.
 final class OutdatedKeys {
     private OutdatedKeys() {}
+
+    /// Throws 55000 if a table takes no new or changed row until REINDEX. It then has an outdated
+    /// index whose constraint no scan can enforce, or whose code its owner has yet to accept. Rows
+    /// can still be deleted, so that duplicates do not block the rebuild.
+    static void requireWritable(PlanNode.ChangedTable changed, Frame frame) {
+        TableDescriptor table = changed.rows().table();
+        for (IndexDescriptor index : table.secondary()) {
+            if (!changed.isAvoided(index)) {
+                continue;
+            }
+            boolean isConstraint = index.isDistinct() || index.isExclusion();
+            if ((isConstraint && !changed.hasOutdatedKeys(index))
+                    || (table.computed().isOutdated(index) && !isTrusted(index, table, frame))) {
+                throw new QuorateException(
+                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "index \"%s\" of table \"%s\" is outdated"
+                                        .formatted(index.name(), table.name()))
+                        .withDetail("Its expressions may give other results than it holds.")
+                        .withHint("Rebuild it with REINDEX.");
+            }
+        }
+    }
+
+    private static boolean isTrusted(IndexDescriptor index, TableDescriptor table, Frame frame) {
+        Schema schema =
+                Check.present(frame.context().system(), "rows are written on the gateway").schema();
+        return Computation.ofIndex(index, table).stream()
+                .allMatch(each ->
+                        DependencyClosure.of(each, schema).isTrustedBy(table.ownerIn(schema)));
+    }
 
     /// Scans the table, and returns up to two row keys for each of the entry keys that a row has.
     /// The caller runs it [at the latest snapshot][io.quorate.txn.internal.ConstraintAccess#atLatest].

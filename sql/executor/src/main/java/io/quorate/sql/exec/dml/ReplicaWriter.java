@@ -7,6 +7,7 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes single rows for a subscription, with constraints and row triggers. As in PostgreSQL, no statement trigger fires, nor one
@@ -21,6 +22,8 @@ public final class ReplicaWriter {
         this.table = table;
         this.frame = frame;
         writer = TableWriter.of(table, frame);
+        // A publisher sends whole rows.
+        writer.assigns(IntStream.range(0, table.rows().table().columns().size()).toArray());
         triggers = Triggers.of(table, frame);
     }
 

@@ -1,6 +1,5 @@
 package io.quorate.sql.exec.dml;
 
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -72,8 +71,7 @@ final class RowTriggers {
             }
         }
         for (PlanNode.GeneratedColumn each : changed.generated()) {
-            // A BEFORE trigger can change any column that it is generated from.
-            if (table.rewritesUpdates() || own.intersects(Exprs.slots(each.value().expr()))) {
+            if (each.isComputedBy(own::get, table)) {
                 ids.add(table.columns().get(each.position()).id());
             }
         }

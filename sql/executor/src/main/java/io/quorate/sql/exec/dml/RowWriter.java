@@ -23,14 +23,16 @@ import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.LongReference;
-import io.quorate.sql.row.LongValue;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.Types;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows with their index entries, and judges them first by the table's constraints.
@@ -52,6 +54,12 @@ final class RowWriter implements TableWriter {
     private final SecondaryIndexWriter[] indexes;
     private final Consumer<ByteSlice> freedKeys;
     private final PieceWriter pieces;
+
+    /// The positions of the generated columns that an update computes.
+    private final BitSet recomputed = new BitSet(0);
+
+    /// Whether the table's indexes have been found to admit new rows.
+    private boolean isWritable;
 
     // The buffers in which each new row, and each of its columns, is encoded.
     private final ByteWriter encodedRow = new ByteWriter(64);
@@ -145,33 +153,40 @@ final class RowWriter implements TableWriter {
     }
 
     @Override
-    public ByteSlice checkUpdate(
-            ByteSlice oldKey, @Nullable Object[] oldRow, @Nullable Object[] newRow) {
+    public void assigns(int[] positions) {
+        if (!changed.generated().isEmpty()) {
+            assigns(position -> Arrays.stream(positions).anyMatch(each -> each == position));
+        }
+    }
+
+    void assigns(IntPredicate isAssigned) {
+        for (PlanNode.GeneratedColumn column : changed.generated()) {
+            if (column.isComputedBy(isAssigned, table)) {
+                recomputed.set(column.position());
+            }
+        }
+    }
+
+    /// Gives a row's next version its generated columns, without the hidden ones.
+    void updateStored(@Nullable Object[] oldRow, @Nullable Object[] newRow) {
         for (PlanNode.GeneratedColumn column : changed.generated()) {
             if (!column.hidden()) {
                 newRow[column.position()] =
-                        keepsLongInputs(column, oldRow, newRow)
-                                ? oldRow[column.position()]
-                                : frame.evaluate(column.value(), newRow);
+                        recomputed.get(column.position())
+                                ? frame.evaluate(column.value(), newRow)
+                                : oldRow[column.position()];
             }
         }
+    }
+
+    @Override
+    public ByteSlice checkUpdate(
+            ByteSlice oldKey, @Nullable Object[] oldRow, @Nullable Object[] newRow) {
+        updateStored(oldRow, newRow);
         checkRow(newRow, BoundCheck.Kind.UPDATE_POLICY);
         ByteSlice newKey = table.hasHiddenRowId() ? oldKey : rows.newRowKey(newRow, oldKey);
         computeIndexed(oldKey, oldRow, newKey, newRow);
         return newKey;
-    }
-
-    /// Whether a generated column has a long value among its inputs, and an update changes none of them.
-    private static boolean keepsLongInputs(
-            PlanNode.GeneratedColumn column, @Nullable Object[] oldRow, @Nullable Object[] newRow) {
-        boolean hasLongInput = false;
-        for (int input : column.inputs()) {
-            if (!LongValue.areSame(oldRow[input], newRow[input])) {
-                return false;
-            }
-            hasLongInput |= oldRow[input] instanceof LongValue;
-        }
-        return hasLongInput;
     }
 
     @Override
@@ -188,6 +203,10 @@ final class RowWriter implements TableWriter {
 
     /// The table's constraints, for a row that has its generated columns.
     void checkComputed(@Nullable Object[] row) {
+        if (!isWritable) {
+            OutdatedKeys.requireWritable(changed, frame);
+            isWritable = true;
+        }
         if (table.partitioning() != null) {
             check(row, true);
         }

@@ -49,6 +49,10 @@ sealed interface TableWriter permits RowWriter, TreeWriter {
     /// Refuses a row that a view would not show (44000).
     void checkViews(@Nullable Object[] row);
 
+    /// Notes columns that an update sets, before its first row. They decide which generated columns
+    /// [#checkUpdate] computes.
+    void assigns(int[] positions);
+
     /// As [#checkForTable], for the next version of a row. Returns the key that it will have. The
     /// expressions of an index are computed only if the update has to maintain that index.
     ByteSlice checkUpdate(ByteSlice oldKey, @Nullable Object[] oldRow, @Nullable Object[] newRow);

@@ -21,6 +21,8 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +42,9 @@ final class TreeWriter implements TableWriter {
 
     /// By the number of the member. Looked up by key only.
     private final Map<Integer, RowWriter> writers = new HashMap<>();
+
+    /// The positions of the root's columns that an update sets.
+    private final BitSet assigned = new BitSet(0);
 
     TreeWriter(
             PlanNode.ChangedTable table,
@@ -66,7 +71,7 @@ final class TreeWriter implements TableWriter {
 
     @Override
     public void checkForTable(@Nullable Object[] row) {
-        checkIn(route(row), row, BoundCheck.Kind.INSERT_POLICY);
+        checkIn(route(row), null, row, BoundCheck.Kind.INSERT_POLICY);
     }
 
     @Override
@@ -75,21 +80,48 @@ final class TreeWriter implements TableWriter {
     }
 
     @Override
+    public void assigns(int[] positions) {
+        Arrays.stream(positions).forEach(assigned::set);
+        writers.forEach((number, writer) -> noteAssigned(tree.members().get(number), writer));
+    }
+
+    private void noteAssigned(Member member, RowWriter writer) {
+        writer.assigns(position -> {
+            int slot = member.slots().get(position);
+            return slot >= 0 && assigned.get(slot);
+        });
+    }
+
+    @Override
     public ByteSlice checkUpdate(
             ByteSlice oldKey, @Nullable Object[] oldRow, @Nullable Object[] newRow) {
         Member from = tree.memberOf(oldKey);
         Member to = tree.isPartitioned() ? route(newRow) : from;
-        @Nullable Object[] stored = checkIn(to, newRow, BoundCheck.Kind.UPDATE_POLICY);
+        @Nullable Object[] stored =
+                checkIn(
+                        to,
+                        to.number() == from.number() ? oldRow : null,
+                        newRow,
+                        BoundCheck.Kind.UPDATE_POLICY);
         return to.number() == from.number() && to.table().hasHiddenRowId()
                 ? oldKey
                 : writerOf(to).newKey(stored);
     }
 
     /// Returns the member's row, and copies what it computes back.
+    ///
+    /// @param oldRow the row's former version; null if the row is new to the member
     private @Nullable Object[] checkIn(
-            Member member, @Nullable Object[] row, BoundCheck.Kind policies) {
+            Member member,
+            @Nullable Object @Nullable [] oldRow,
+            @Nullable Object[] row,
+            BoundCheck.Kind policies) {
         @Nullable Object[] stored = stored(member, row);
-        writerOf(member).computeStored(stored);
+        if (oldRow == null) {
+            writerOf(member).computeStored(stored);
+        } else {
+            writerOf(member).updateStored(stored(member, oldRow), stored);
+        }
         copyBack(member, stored, row);
         root.checkPolicies(row, policies);
         writerOf(member).checkComputed(stored);
@@ -284,6 +316,7 @@ final class TreeWriter implements TableWriter {
         if (writer == null) {
             PlanNode.ChangedTable table = tableOf(member);
             writer = new RowWriter(table, table.viewChecks(), frame, freedKeys);
+            noteAssigned(member, writer);
             writers.put(member.number(), writer);
         }
         return writer;

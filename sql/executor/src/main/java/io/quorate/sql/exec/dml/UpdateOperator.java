@@ -47,6 +47,7 @@ public final class UpdateOperator extends ChangeOperator {
             triggers.begin(Event.UPDATE);
         }
         TableWriter writer = TableWriter.of(node.table(), frame());
+        writer.assigns(node.positions());
         if (frame().run().goesRowByRow(node)) {
             changeRowByRow(width, writer, triggers);
             return;

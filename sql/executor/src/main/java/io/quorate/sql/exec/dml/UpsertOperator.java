@@ -111,6 +111,7 @@ public final class UpsertOperator extends ChangeOperator {
     @Override
     void change() {
         TableWriter writer = TableWriter.of(node.table(), frame(), freed -> known.put(freed, null));
+        writer.assigns(conflict.positions());
         triggers = triggersOf(node.table());
         if (triggers != null) {
             triggers.begin(Event.INSERT);

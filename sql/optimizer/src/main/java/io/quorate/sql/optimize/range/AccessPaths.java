@@ -340,6 +340,15 @@ public final class AccessPaths {
 
     private IndexOrder orderOf(IndexDescriptor index, List<Expr> conjuncts) {
         List<KeyColumn> columns = columnsOf(index);
+        if (IndexRecords.mayHaveStaleEntries(table, index)) {
+            // An updated row may have its entry where its expression once put it.
+            long plain =
+                    table.columnsOf(index).stream().takeWhile(each -> !each.isHidden()).count();
+            if (plain < index.columnIds().size()) {
+                return new IndexOrder(
+                        columns.stream().limit(plain).toList(), 0, false, conjuncts, isGiven);
+            }
+        }
         if (!index.primary()) {
             columns = new ArrayList<>(columns);
             columns.addAll(columnsOf(table.primary()));

@@ -48,6 +48,7 @@ public final class MemberFilter {
     public static @Nullable MemberFilter of(Rel.Scan scan, List<Expr> conjuncts, int outerWidth) {
         Rel.PartitionOf partition = scan.partition();
         if (partition == null
+                || partition.tree().hasMisplacedRows()
                 || (outerWidth == 0
                         && conjuncts.stream().noneMatch(MemberFilter::readsLateValue))) {
             return null;

@@ -54,7 +54,7 @@ public final class PartitionFilter {
     /// @param conjuncts over a row of the tree's root
     public PartitionFilter(TableTree tree, List<Expr> conjuncts) {
         this.tree = tree;
-        addTerms(tree.top(), new Expr.And(conjuncts));
+        addTerms(tree.top(), new Expr.And(tree.hasMisplacedRows() ? List.of() : conjuncts));
     }
 
     private void addTerms(TableTree.Node node, Expr condition) {

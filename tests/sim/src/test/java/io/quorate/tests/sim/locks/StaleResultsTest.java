@@ -26,13 +26,11 @@ final class StaleResultsTest {
     private static final String NEW_F =
             "CREATE OR REPLACE FUNCTION d.f(i int) RETURNS int IMMUTABLE RETURN i + 9";
 
-    /// What a change is to the tables that stay.
+    /// Which code sees a change.
     private enum Kind {
-        /// The statement rebuilds their indexes.
-        TYPE,
-        /// They keep their entries, as in PostgreSQL.
-        CODE,
-        /// As [#CODE], and only a quoted body sees the change.
+        /// All code that uses the object.
+        DEFINITION,
+        /// Only a quoted body.
         NAME
     }
 
@@ -41,78 +39,86 @@ final class StaleResultsTest {
 
     private static final List<Change> CHANGES =
             List.of(
-                    new Change(Kind.TYPE, PAIR, PRINTED, "ALTER TYPE d.pair ADD ATTRIBUTE c int"),
-                    new Change(Kind.TYPE, PAIR, PRINTED, "ALTER TYPE d.pair DROP ATTRIBUTE b"),
                     new Change(
-                            Kind.TYPE, PAIR, AS_JSON, "ALTER TYPE d.pair RENAME ATTRIBUTE b TO c"),
-                    new Change(Kind.TYPE, ROW, PRINTED, "ALTER TABLE d.pair ADD c int"),
-                    new Change(Kind.TYPE, ROW, AS_JSON, "ALTER TABLE d.pair RENAME b TO c"),
+                            Kind.DEFINITION,
+                            PAIR,
+                            PRINTED,
+                            "ALTER TYPE d.pair ADD ATTRIBUTE c int"),
                     new Change(
-                            Kind.TYPE,
+                            Kind.DEFINITION, PAIR, PRINTED, "ALTER TYPE d.pair DROP ATTRIBUTE b"),
+                    new Change(
+                            Kind.DEFINITION,
+                            PAIR,
+                            AS_JSON,
+                            "ALTER TYPE d.pair RENAME ATTRIBUTE b TO c"),
+                    new Change(Kind.DEFINITION, ROW, PRINTED, "ALTER TABLE d.pair ADD c int"),
+                    new Change(Kind.DEFINITION, ROW, AS_JSON, "ALTER TABLE d.pair RENAME b TO c"),
+                    new Change(
+                            Kind.DEFINITION,
                             ROW,
                             "x || to_json(json_populate_record(NULL::d.pair, '{\"a\": 1}'))::text",
                             "ALTER TABLE d.pair ALTER a TYPE numeric(4, 1)"),
                     new Change(
-                            Kind.TYPE,
+                            Kind.DEFINITION,
                             ROW,
                             "x || ((ROW(x, 'a')::d.pair).b < 'B')::text",
                             "ALTER TABLE d.pair ALTER b TYPE text COLLATE \"en-x-icu\""),
                     new Change(
-                            Kind.TYPE,
+                            Kind.DEFINITION,
                             "CREATE VIEW d.pair AS SELECT 1 AS a",
                             PRINTED,
                             "CREATE OR REPLACE VIEW d.pair AS SELECT 1 AS a, 2 AS b"),
                     new Change(
-                            Kind.TYPE,
+                            Kind.DEFINITION,
                             PAIR
                                     + "; CREATE DOMAIN d.pairs AS d.pair[]; CREATE TYPE d.nest AS (p d.pairs)",
                             "x || json_populate_record(NULL::d.nest, '{\"p\": [{}]}')::text",
                             "ALTER TYPE d.pair ADD ATTRIBUTE c int"),
                     new Change(
-                            Kind.TYPE,
+                            Kind.DEFINITION,
                             PAIR + "; CREATE TABLE d.lookup AS SELECT ROW(1, 'b')::d.pair AS p",
                             "x || (SELECT p::text FROM d.lookup)",
                             "ALTER TYPE d.pair ADD ATTRIBUTE c int"),
                     new Change(
-                            Kind.TYPE,
+                            Kind.DEFINITION,
                             MOOD,
                             MOODS,
                             "ALTER TYPE d.mood RENAME VALUE 'sad' TO 'low'"),
-                    new Change(Kind.CODE, MOOD, MOODS, "ALTER TYPE d.mood ADD VALUE 'calm'"),
-                    new Change(Kind.CODE, F, "d.f(x)", NEW_F),
+                    new Change(Kind.DEFINITION, MOOD, MOODS, "ALTER TYPE d.mood ADD VALUE 'calm'"),
+                    new Change(Kind.DEFINITION, F, "d.f(x)", NEW_F),
                     new Change(
-                            Kind.CODE,
+                            Kind.DEFINITION,
                             "CREATE FUNCTION d.f(i int) RETURNS int IMMUTABLE RETURN coalesce(i, 0)",
                             "x + coalesce(d.f(NULL), 9)",
                             "ALTER FUNCTION d.f STRICT"),
                     new Change(
-                            Kind.CODE,
+                            Kind.DEFINITION,
                             "CREATE FUNCTION d.f(i int, j int = 1) RETURNS int IMMUTABLE RETURN i + j",
                             "d.f(x)",
                             "CREATE OR REPLACE FUNCTION d.f(i int, j int = 7) RETURNS int IMMUTABLE RETURN i + j"),
                     new Change(
-                            Kind.CODE,
+                            Kind.DEFINITION,
                             "CREATE FUNCTION d.f() RETURNS text IMMUTABLE SET TimeZone = 'UTC' RETURN to_timestamp(0)::text",
                             "x || d.f()",
                             "ALTER FUNCTION d.f SET TimeZone = 'Asia/Kolkata'"),
                     new Change(
-                            Kind.CODE,
+                            Kind.DEFINITION,
                             F
                                     + "; CREATE FUNCTION d.step(s int, i int) RETURNS int RETURN d.f(i); CREATE AGGREGATE d.last(int) (sfunc = d.step, stype = int)",
                             "(SELECT d.last(i) FROM (VALUES (x)) AS v (i))",
                             NEW_F),
                     new Change(
-                            Kind.CODE,
+                            Kind.DEFINITION,
                             "CREATE VIEW d.rate AS SELECT 1 AS n",
                             "x + (SELECT n FROM d.rate)",
                             "CREATE OR REPLACE VIEW d.rate AS SELECT 8 AS n"),
                     new Change(
-                            Kind.CODE,
+                            Kind.DEFINITION,
                             "CREATE TEXT SEARCH CONFIGURATION d.words (COPY = english)",
                             "x || to_tsvector('d.words', 'running')::text",
                             "ALTER TEXT SEARCH CONFIGURATION d.words ALTER MAPPING FOR asciiword WITH simple"),
                     new Change(
-                            Kind.CODE,
+                            Kind.DEFINITION,
                             "CREATE DOMAIN d.small AS int; CREATE FUNCTION d.fits(i int) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN i::d.small > 0;EXCEPTION WHEN check_violation THEN RETURN false;END'",
                             "x || d.fits(x)::text",
                             "ALTER DOMAIN d.small ADD CHECK (VALUE < 0)"),
@@ -245,10 +251,8 @@ final class StaleResultsTest {
         for (String table : List.of("d.dropped", "away.t", "d.copy", "d.copied")) {
             judge(change, table, paths);
         }
-        if (change.kind() == Kind.TYPE) {
-            judge(change, "d.stayed", paths);
-            search(change, "own", paths);
-        }
+        judge(change, "d.stayed", paths);
+        search(change, "own", paths);
         other.run("DROP TABLE own");
         admin.run("DROP SCHEMA d, away CASCADE");
     }

@@ -27,13 +27,15 @@ final class RoutineFeatures {
         g.rule("write", "SELECT lock_least()");
     }
 
-    /// An index on a function that a migration replaces. Queries search only its plain column,
-    /// because the databases may keep different old results.
+    /// An index and a generated column on a function that a migration replaces. Queries search only
+    /// the index's plain column, because PostgreSQL keeps the old results.
     static void replacedIndexFunction(Grammar g) {
         String function =
                 "CREATE OR REPLACE FUNCTION shelf(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN %s;END'";
         g.define(function.formatted("n"));
-        g.define("CREATE TABLE filed (id int PRIMARY KEY, r int, u int, n int)");
+        g.define(
+                "CREATE TABLE filed (id int PRIMARY KEY, r int, u int, n int, note text DEFAULT 'long in some runs', "
+                        + "kept int GENERATED ALWAYS AS (shelf(length(note))) STORED)");
         g.define("CREATE INDEX ON filed (r, shelf(n))" + g.oneOf("", " INCLUDE (u)"));
         g.define(
                 "CREATE FUNCTION filed_under(k int) RETURNS bigint STABLE LANGUAGE sql SET enable_seqscan = off AS 'SELECT sum(id) FROM filed WHERE r = k'");
@@ -44,14 +46,15 @@ final class RoutineFeatures {
             g.schema.placement().add("ALTER TABLE filed SPLIT AT (2); ALTER TABLE filed SCATTER");
         }
         g.change(function.formatted("n + {amount}"), function.formatted("n"));
-        g.rule("query", "SELECT filed_under({old})");
+        g.rule("query", "SELECT filed_under({old})", "SELECT sum(kept) FROM filed");
         g.rule(
                 "refile",
                 "INSERT INTO filed VALUES ({key}, {old}, 0, {amount})",
-                "INSERT INTO filed AS x VALUES ({key}, 1, 0, 1) ON CONFLICT (id) DO UPDATE SET n = x.n + 1",
+                "INSERT INTO filed AS x VALUES ({key}, 1, 0, 1) ON CONFLICT (id) DO UPDATE SET n = x.n + 1, note = x.note",
                 "UPDATE filed SET r = 3 - r WHERE id > 0",
                 "UPDATE filed SET {set} WHERE id = {old}",
                 "UPDATE filed SET u = u + 1 WHERE id = {old}",
+                "UPDATE filed SET note = note WHERE id = {old}",
                 "DELETE FROM filed WHERE id = {old}");
         g.rule("write", "{refile}", "{refile}", "{refile}");
         g.rule("backfill", "{refile}");

@@ -134,10 +134,10 @@ final class BackgroundUpgradeTest {
     void aFailureIsReportedOnceAndTriedAgainWhenTheTableChanges() {
         Connection client = upgraded(TABLE);
         client.run(
-                "CREATE FUNCTION f(id int) RETURNS int IMMUTABLE RETURN id; CREATE UNIQUE INDEX broken ON p (k, f(id)); CREATE OR REPLACE FUNCTION f(id int) RETURNS int IMMUTABLE RETURN 0");
-        await(() -> !client.query(WARNINGS).isEmpty());
+                "CREATE TABLE factor AS SELECT 1 AS n; CREATE FUNCTION f(id int) RETURNS int IMMUTABLE RETURN id * (SELECT n FROM factor); CREATE UNIQUE INDEX broken ON p (k, f(id)); UPDATE factor SET n = 0");
+        await(() -> client.query(WARNINGS).contains("23505"));
         // Another attempt would succeed now.
-        client.run("CREATE OR REPLACE FUNCTION f(id int) RETURNS int IMMUTABLE RETURN id");
+        client.run("UPDATE factor SET n = 1");
         scenario.world.runFor(Duration.ofSeconds(20));
         assertThat(isConverted(client)).isFalse();
         assertThat(client.query(WARNINGS)).contains("public.p").containsOnlyOnce("23505");

@@ -146,9 +146,13 @@ class RoutinesTest {
         ann.run(
                 """
                 SET ROLE ann; CREATE FUNCTION peek(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1'; \
-                CREATE TABLE mine (id int); INSERT INTO mine VALUES (1); CREATE INDEX ON mine (peek(id)); \
-                CREATE OR REPLACE FUNCTION peek(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT x FROM secret'\
+                CREATE TABLE mine (id int); INSERT INTO mine VALUES (1); CREATE INDEX ON mine (peek(id))\
                 """);
+        String replace =
+                "CREATE OR REPLACE FUNCTION peek(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT x FROM secret'";
+        assertThat(admin.query(replace)).isEqualTo("ERROR 42501");
+        admin.run(
+                "GRANT SELECT ON secret TO ann; " + replace + "; REVOKE SELECT ON secret FROM ann");
         assertThat(admin.query("REINDEX TABLE mine")).isEqualTo("ERROR 42501");
         assertThat(admin.query("ADMIN CHECK TABLE mine")).isEqualTo("ERROR 42501");
 

@@ -95,6 +95,17 @@ final class IndexRecordsTest {
     }
 
     @Test
+    void anOldIndexGivesNoOrderByItsExpression() {
+        Connection client = connectAtVersion5();
+        client.run("CREATE INDEX old ON t (f(n)); " + FUNCTION.formatted("-n"));
+        client.run("UPDATE t SET owner = 9");
+        String ordered = "SELECT id FROM t ORDER BY f(n)";
+
+        assertThat(client.query(ordered)).isEqualTo("2 1");
+        assertThat(client.query("EXPLAIN " + ordered)).contains("Sort");
+    }
+
+    @Test
     void anOldIndexThatBuiltInsAloneComputeIsReadWithoutItsRows() {
         Connection client = connectAtVersion5();
         client.run("CREATE INDEX ON t (owner, abs(n)) WHERE note IS NULL");
@@ -108,8 +119,10 @@ final class IndexRecordsTest {
         Connection client = scenario.connect(2);
         client.run(
                 TABLE
+                        + "; SET app.divisor = 1; "
+                        + FUNCTION.formatted("n / current_setting(''app.divisor'')::int")
                         + "; CREATE EXTENSION vector; CREATE INDEX ON t USING hnsw ((ARRAY[f(n)]::vector(1)) vector_l2_ops) WHERE f(n) > 0");
-        client.run(FUNCTION.formatted("n / 0") + "; DELETE FROM t");
+        client.run("SET app.divisor = 0; DELETE FROM t");
 
         assertThat(client.query("ADMIN CHECK TABLE t")).isEmpty();
     }

@@ -61,8 +61,8 @@ final class OutdatedDataTest {
                                 + """
                                 CREATE EXTENSION btree_gin; CREATE EXTENSION btree_gist; \
                                 CREATE TABLE t (id int, n real CHECK (n > 0)); ALTER TABLE t ADD PRIMARY KEY (id); \
-                                ALTER TABLE t ADD CONSTRAINT apart EXCLUDE USING gist ((n::text) WITH =); \
                                 INSERT INTO t SELECT g, g + 0.125 FROM generate_series(1, 40) g; ALTER TABLE t SPLIT AT (20); \
+                                ALTER TABLE t ADD CONSTRAINT apart EXCLUDE USING gist ((n::text) WITH =); \
                                 CREATE UNIQUE INDEX "by text" ON t ((n::text)); CREATE INDEX partial ON t (n) WHERE n::text LIKE '%.125'; \
                                 CREATE INDEX inverted ON t USING gin ((n::text)); CREATE INDEX fitting ON t ((n * 2)); \
                                 CREATE MATERIALIZED VIEW m AS TABLE t; CREATE INDEX of_view ON m ((n::text)); \
@@ -194,6 +194,8 @@ final class OutdatedDataTest {
         assertThat(client.query(statementsOf(problems.get(1)).getFirst()))
                 .isEqualTo("1.125|1.0|0.4");
 
+        assertThat(client.query("SELECT n FROM p WHERE length(n::text) = 5")).isEqualTo("1.125");
+
         client.run("ALTER TABLE t DROP CONSTRAINT short");
         client.run(statementsOf(problems.get(0)).getFirst());
         client.run("UPDATE p SET n = n");
@@ -221,6 +223,33 @@ final class OutdatedDataTest {
     }
 
     @Test
+    void queriesDoNotRelyOnACheckThatRowsViolate() {
+        Connection client =
+                upgradedAfter(
+                        OLD_TEXT
+                                + "CREATE TABLE base (n real); CREATE TABLE t (CHECK (length(n::text) < 4)) INHERITS (base); INSERT INTO t VALUES (1.125)");
+        awaitProblems(1);
+
+        assertThat(client.query("SELECT n FROM base WHERE length(n::text) = 5")).isEqualTo("1.125");
+    }
+
+    @Test
+    void anIndexOnAReplacedFunctionOfBuiltInsIsRebuilt() {
+        String function =
+                "CREATE OR REPLACE FUNCTION norm(s text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT %s'; ";
+        Connection client =
+                upgradedAfter(
+                        function.formatted("lower(s)")
+                                + "CREATE TABLE t (s text); CREATE INDEX by_norm ON t (norm(s)); INSERT INTO t VALUES (' A'); "
+                                + function.formatted("trim(lower(s))"));
+        scenario.world.runFor(Duration.ofSeconds(20));
+
+        String lookup = "SELECT count(*) FROM t WHERE norm(s) = 'a'";
+        assertThat(client.query("EXPLAIN " + lookup)).contains("by_norm");
+        assertThat(client.query(lookup)).isEqualTo("1");
+    }
+
+    @Test
     void rowsUnderAReplacedFunctionAreNoProblem() {
         Connection client =
                 upgradedAfter(
@@ -242,11 +271,12 @@ final class OutdatedDataTest {
         Connection client =
                 upgradedAfter(
                         OLD_TEXT
-                                + "CREATE TABLE t (id int, n real); ALTER TABLE t ADD EXCLUDE ((n::text) WITH =); INSERT INTO t VALUES (1, 1.125); "
+                                + "CREATE TABLE t (id int, n real, k int UNIQUE); ALTER TABLE t ADD EXCLUDE ((n::text) WITH =); INSERT INTO t VALUES (1, 1.125); "
                                 + NEW_TEXT
-                                + "INSERT INTO t VALUES (2, 1.125)");
+                                + "INSERT INTO t VALUES (2, 1.125); ALTER TABLE t DROP k");
         String problem = awaitProblems(1).getFirst();
 
+        assertThat(client.query("INSERT INTO t VALUES (3, 1.125)")).isEqualTo("ERROR 55000");
         assertThat(client.query(statementsOf(problem).getFirst())).isEqualTo("ERROR 23P01");
         client.run("DELETE FROM t WHERE id = 2; " + statementsOf(problem).getFirst());
         awaitProblems(0);
@@ -293,10 +323,10 @@ final class OutdatedDataTest {
         Connection client = connect(2);
         client.run(
                 """
-                CREATE TYPE pair AS (a int, b int); \
-                CREATE FUNCTION whole(p pair) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT p::text'; \
-                CREATE TABLE t (p pair); CREATE UNIQUE INDEX once ON t (whole(p)); \
-                INSERT INTO t VALUES ('(1,1)'), ('(1,2)'); ALTER TYPE pair DROP ATTRIBUTE b; DELETE FROM t\
+                CREATE FUNCTION inner_f(n int) RETURNS int IMMUTABLE RETURN n; \
+                CREATE FUNCTION outer_f(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN inner_f(n);END'; \
+                CREATE TABLE t (n int); CREATE UNIQUE INDEX once ON t (outer_f(n)); \
+                INSERT INTO t VALUES (1); DROP FUNCTION inner_f; DELETE FROM t\
                 """);
         String problem = awaitProblems(1).getFirst();
 
@@ -313,20 +343,20 @@ final class OutdatedDataTest {
         old.run(
                 kolkata
                         + HOURS
-                        + "; CREATE INDEX doubled ON t ((id * 2)); CREATE TABLE u (LIKE t)");
+                        + "; CREATE INDEX doubled ON t ((id * 2)); CREATE TABLE u (LIKE t); CREATE INDEX unrebuilt ON t (id, hour_of(at))");
         old.run("SET TimeZone = 'UTC'; DELETE FROM t WHERE id = 2; REINDEX INDEX by_hour");
         Connection client = upgraded();
         client.run("CREATE INDEX recent ON u (hour_of(at))");
         scenario.world.runFor(Duration.ofSeconds(20));
 
         String events = client.query(EVENTS + " AND message LIKE '%0.6.0%'");
-        assertThat(events).contains("by_hour").doesNotContain("doubled", "recent");
+        assertThat(events).contains("by_hour").doesNotContain("doubled", "recent", "unrebuilt");
         assertThat(problems()).isEmpty();
         assertThat(
                         client.query(
                                 "SELECT DISTINCT objid::regclass::text FROM pg_depend JOIN pg_index ON indexrelid = objid "
                                         + "WHERE classid = 'pg_class'::regclass AND refclassid = 'pg_proc'::regclass ORDER BY 1"))
-                .isEqualTo("by_hour recent");
+                .isEqualTo("by_hour recent unrebuilt");
         client.run(kolkata);
         assertThat(client.query(statementsOf(events).getFirst())).isEqualTo("ERROR XX002");
         client.run(statementsOf(events).getLast());

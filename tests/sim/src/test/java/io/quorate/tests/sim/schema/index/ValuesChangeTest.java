@@ -64,20 +64,18 @@ final class ValuesChangeTest {
     }
 
     @Test
-    void aWriterDoesNotMakeTheChangeOfVersionFail() {
+    void aChangeThatCannotSeeAWritersRowsFails() {
         Connection owner = scenario.connect(1);
         Connection writer = scenario.connect(2);
         writer.run(TABLE);
         owner.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t");
         writer.run("INSERT INTO t VALUES (31, 'added', 0.1)");
-        owner.run(TO_18);
-        owner.run("COMMIT");
-        assertThat(owner.query("SHOW server_version")).isEqualTo("18.0");
-        assertThat(owner.query(NEWER_ROWS)).isEqualTo("0|0|0");
+        assertThat(owner.query(TO_18)).isEqualTo("ERROR 40001");
+        owner.run("ROLLBACK");
 
         writer.run("BEGIN; INSERT INTO t VALUES (32, 'added', 0.1)");
         owner.run("SET lock_timeout = '1s'");
-        owner.run(TO_18);
+        assertThat(owner.query(TO_18)).isEqualTo("ERROR 55P03");
         writer.run("COMMIT");
         assertThat(owner.query(NEWER_ROWS)).isEqualTo("0|0|0");
         owner.run(TO_18);
