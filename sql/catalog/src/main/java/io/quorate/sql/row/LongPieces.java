@@ -4,8 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.BlockCompression;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.CorruptBytes;
-import io.quorate.common.env.Cancellation;
 import io.quorate.region.internal.AttachedKeys;
+import io.quorate.sql.type.ValueCompression;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.SortedSet;
@@ -18,13 +18,10 @@ import java.util.TreeSet;
 /// piece := 00 and the bytes, or 01 and a Zstandard frame
 /// ```
 public final class LongPieces {
-    static final int PIECE_BYTES = 256 << 10;
+    static final int PIECE_BYTES = ValueCompression.PIECE_BYTES;
 
     private static final int PLAIN = 0;
     private static final int COMPRESSED = 1;
-
-    /// A piece is stored compressed if that saves at least one part in this many.
-    private static final int SAVED_PARTS = 8;
 
     private LongPieces() {}
 
@@ -67,11 +64,9 @@ public final class LongPieces {
 
     /// Returns the stored form of one piece of a value's encoding.
     static ByteSlice pack(ByteSlice encoded, int number) {
-        Cancellation.step();
-        int from = number * PIECE_BYTES;
-        ByteSlice plain = encoded.slice(from, Math.min(encoded.length(), from + PIECE_BYTES));
-        ByteSlice frame = BlockCompression.compress(plain);
-        return frame.length() <= plain.length() - plain.length() / SAVED_PARTS
+        ByteSlice plain = ValueCompression.piece(encoded, number);
+        ByteSlice frame = ValueCompression.compressed(plain);
+        return frame != null
                 ? ByteSlice.of(COMPRESSED).concat(frame)
                 : ByteSlice.of(PLAIN).concat(plain);
     }

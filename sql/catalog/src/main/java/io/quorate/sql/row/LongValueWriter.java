@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.type.ValueCompression;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
@@ -18,9 +19,6 @@ import java.util.function.BiConsumer;
 public final class LongValueWriter {
     /// The threshold at which every value stays in its row.
     public static final int NEVER = Integer.MAX_VALUE;
-
-    /// A shorter value stays in its row, where reading it costs no second request.
-    private static final int BYTES_MIN = 16 << 10;
 
     /// The threshold of simulations, which gives the short values of their generators pieces.
     private static final int TINY_BYTES_MIN = 2;
@@ -41,7 +39,9 @@ public final class LongValueWriter {
         if (!transaction.hasAttachedKeys() || !ClusterFeature.LONG_VALUES.isActive(env)) {
             return NEVER;
         }
-        return env.allows(Shortcut.INLINE_VALUES) ? BYTES_MIN : TINY_BYTES_MIN;
+        return env.allows(Shortcut.INLINE_VALUES)
+                ? ValueCompression.LONG_BYTES_MIN
+                : TINY_BYTES_MIN;
     }
 
     /// Returns the references of the row that was encoded last.

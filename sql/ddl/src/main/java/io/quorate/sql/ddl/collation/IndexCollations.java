@@ -193,18 +193,23 @@ public final class IndexCollations {
     /// checked again.
     public static boolean keepsOrder(
             TableDescriptor before, TableDescriptor after, DdlSession session) {
+        return after.columns().stream()
+                .allMatch(column ->
+                        keepsOrder(
+                                before.columns().get(before.positionOf(column.id())),
+                                column,
+                                session));
+    }
+
+    /// Whether two versions of a column have the same locale and classes.
+    public static boolean keepsOrder(
+            ColumnDescriptor old, ColumnDescriptor column, DdlSession session) {
         Schema schema = session.changes().known();
-        for (ColumnDescriptor column : after.columns()) {
-            ColumnDescriptor old = before.columns().get(before.positionOf(column.id()));
-            if (!Objects.equals(
-                            ColumnCollations.localeOf(column.type(), column.collation(), session),
-                            ColumnCollations.localeOf(old.type(), old.collation(), session))
-                    || Collations.columnClasses(column.type(), column.collation(), schema)
-                            != Collations.columnClasses(old.type(), old.collation(), schema)) {
-                return false;
-            }
-        }
-        return true;
+        return Objects.equals(
+                        ColumnCollations.localeOf(column.type(), column.collation(), session),
+                        ColumnCollations.localeOf(old.type(), old.collation(), session))
+                && Collations.columnClasses(column.type(), column.collation(), schema)
+                        == Collations.columnClasses(old.type(), old.collation(), schema);
     }
 
     /// Gives Unicode character classes to an index whose entries are yet to be written, if it can use them.

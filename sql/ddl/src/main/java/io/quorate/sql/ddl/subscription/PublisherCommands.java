@@ -211,7 +211,7 @@ public record PublisherCommands(Publisher publisher) {
                 "SELECT set_config(name, 'view', true) FROM pg_settings WHERE name = 'restrict_nonsystem_relation_kind'");
         boolean isPostgres =
                 !publisher
-                        .query("SELECT 1 FROM pg_proc WHERE proname = 'pg_relation_filenode'")
+                        .query("SELECT 1 FROM pg_proc WHERE proname = 'pg_relation_filepath'")
                         .isEmpty();
         if (isPostgres && table.isPlain()) {
             // PREPARE locks the table without planning, and unlike LOCK needs no privilege on all

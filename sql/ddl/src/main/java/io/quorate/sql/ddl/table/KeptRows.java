@@ -1,14 +1,19 @@
 package io.quorate.sql.ddl.table;
 
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.statistics.ColumnStatistics;
+import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.Typmods;
@@ -16,7 +21,7 @@ import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.zone.Zone;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a change of column types can keep a table's stored rows, instead of rewriting
@@ -27,41 +32,91 @@ import org.jspecify.annotations.Nullable;
 record KeptRows(TableDescriptor before, TableDescriptor after, DdlSession session) {
     private static final int SECOND_DIGITS_MAX = 6;
 
-    /// Whether the stored rows and index entries are right under the new types.
+    /// Whether the stored rows and their keys are right under the new types.
     ///
     /// @param using the USING clauses, by column id
     boolean areValid(Map<Integer, Expression> using) {
-        for (ColumnDescriptor column : after.columns()) {
+        for (ColumnDescriptor column : after.visibleColumns()) {
             ColumnDescriptor old = oldOf(column);
             Expression value = using.get(column.id());
             SqlType source = value == null ? old.type() : typeIfUnchanged(value, old);
             if (source == null
                     || !keepsBytes(source, column.type(), column)
-                    || (column.domain() != 0 && column.domain() != old.domain())
-                    || (column.isHidden()
-                            && (changesKind(column)
-                                    || !Objects.equals(old.defaultSql(), column.defaultSql())))
-                    || (changesMeaning(column) && isConstrained(column))) {
+                    || (column.domain() != old.domain()
+                            && isLimited(column.type(), column.domain()))
+                    || (after.primary().columnIds().contains(column.id()) && changesKeys(column))) {
                 return false;
             }
         }
-        return IndexCollations.keepsOrder(before, after, session);
+        // A new order gives all indexes this node's version of ICU.
+        return IndexCollations.keepsOrder(before, after, session)
+                || before.indexes().stream().noneMatch(IndexDescriptor::isOutdated);
     }
 
-    /// Whether an index's expressions or predicate read a column that has another kind of type now.
-    /// They then bind to other functions, such as `to_hex(bigint)`.
+    /// Whether an index has other entries under the new types. Its expressions may bind to other
+    /// functions, such as `to_hex(bigint)`.
     boolean needsRebuild(IndexDescriptor index) {
-        for (ColumnDescriptor hidden : after.columns()) {
-            String sql = hidden.defaultSql();
-            if (sql != null
-                    && hidden.isHidden()
-                    && index.isAbout(hidden.id())
-                    && after.visibleColumns().stream()
-                            .anyMatch(column -> changesKind(column) && reads(sql, column))) {
+        for (ColumnDescriptor column : after.columns()) {
+            if (index.isAbout(column.id())
+                    && (column.isHidden()
+                            ? changesResult(column)
+                            : changesKeys(column) || isFromCidr(column))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /// Whether rows may fail a check under the new types.
+    boolean needsValidation(CheckDescriptor check) {
+        return check.validated()
+                && after.visibleColumns().stream()
+                        .anyMatch(column ->
+                                changesMeaning(column) && reads(check.expressionSql(), column));
+    }
+
+    /// Whether some column's values may compare or print differently than before.
+    boolean changesMeaning() {
+        return after.visibleColumns().stream().anyMatch(this::changesMeaning);
+    }
+
+    /// Returns the table's statistics without those of values that are now ordered or computed otherwise.
+    @Nullable TableStatistics statistics() {
+        TableStatistics known = after.statistics();
+        if (known == null) {
+            return null;
+        }
+        List<ColumnStatistics> kept =
+                after.columns().stream()
+                        .filter(column ->
+                                !(column.isHidden() ? changesResult(column) : changesKeys(column)))
+                        .flatMap(column -> Stream.ofNullable(known.column(column.id())))
+                        .toList();
+        return new TableStatistics(known.rows(), known.madeMillis(), kept);
+    }
+
+    private boolean changesResult(ColumnDescriptor hidden) {
+        ColumnDescriptor old = oldOf(hidden);
+        String sql = hidden.defaultSql();
+        return sql != null
+                && (!sql.equals(old.defaultSql())
+                        || changesKind(hidden)
+                        || changesOrder(hidden)
+                        || !keepsBytes(old.type(), hidden.type(), hidden)
+                        || after.visibleColumns().stream()
+                                .anyMatch(column ->
+                                        (changesKind(column) || changesOrder(column))
+                                                && reads(sql, column)));
+    }
+
+    /// Whether a declared domain, or one inside the values, has a constraint.
+    private boolean isLimited(SqlType type, long declared) {
+        Schema schema = session.changes().known();
+        return declared != 0
+                && Stream.concat(
+                                DeclaredDomains.ofWhole(declared, schema).stream(),
+                                DeclaredDomains.ofParts(type, declared, schema).stream())
+                        .anyMatch(domain -> domain.notNull() || !domain.checks().isEmpty());
     }
 
     /// Returns the type of a USING clause that is the column itself, under casts that keep its
@@ -77,14 +132,16 @@ record KeptRows(TableDescriptor before, TableDescriptor after, DdlSession sessio
         SqlType from = typeIfUnchanged(cast.operand(), column);
         SqlType to = TypeResolver.resolve(cast.type(), schema, session.searchPath());
         return from != null
-                        && TypeResolver.declaredOid(cast.type(), schema, session.searchPath()) == 0
+                        && !isLimited(
+                                to,
+                                TypeResolver.declaredOid(cast.type(), schema, session.searchPath()))
                         && keepsBytes(from, to, column)
                 ? to
                 : null;
     }
 
     /// Whether each value of one type converts to a value of the other with the same bytes, in rows
-    /// and in the keys that hold the column.
+    /// and, unless it [changes the keys][#changesKeys], in the indexes that hold the column.
     private boolean keepsBytes(SqlType from, SqlType to, ColumnDescriptor column) {
         if (from.equals(to)) {
             return true;
@@ -95,14 +152,15 @@ record KeptRows(TableDescriptor before, TableDescriptor after, DdlSession sessio
             return (!isIndexed(column) || from.sameTypeAs(to))
                     && keepsBytes(TypeText.elementOf(from), element, column);
         }
+        if (from.sameTypeAs(NetworkTypes.CIDR)) {
+            return to.sameTypeAs(NetworkTypes.INET);
+        }
         TypeKind target = to.kind();
         return switch (from.kind()) {
             case INT2 -> !isIndexed(column) && (target == TypeKind.INT4 || target == TypeKind.INT8);
             case INT4 -> !isIndexed(column) && target == TypeKind.INT8;
-            case VARCHAR, TEXT ->
-                    (isString(to) || (target == TypeKind.CITEXT && !isIndexed(column)))
-                            && isAsLong(from, to);
-            case CITEXT -> isString(to) && !isIndexed(column) && isAsLong(from, to);
+            case VARCHAR, TEXT -> (isString(to) || target == TypeKind.CITEXT) && isAsLong(from, to);
+            case CITEXT -> isString(to) && isAsLong(from, to);
             case VARBIT -> target == TypeKind.VARBIT && isAsLong(from, to);
             case NUMERIC -> target == TypeKind.NUMERIC && hasAllDigits(from.typmod(), to.typmod());
             case TIME, TIMETZ -> target == from.kind() && secondDigits(from) <= secondDigits(to);
@@ -159,20 +217,27 @@ record KeptRows(TableDescriptor before, TableDescriptor after, DdlSession sessio
         return !from.sameTypeAs(column.type()) && !(isString(from) && isString(column.type()));
     }
 
-    /// Whether the column's values may compare or print differently than before.
     private boolean changesMeaning(ColumnDescriptor column) {
-        return changesKind(column)
-                && column.type().kind() != TypeKind.INT4
-                && column.type().kind() != TypeKind.INT8;
+        return changesOrder(column)
+                || (changesKind(column)
+                        && column.type().kind() != TypeKind.INT4
+                        && column.type().kind() != TypeKind.INT8);
     }
 
-    /// Whether a check or a foreign key reads the column. Only a rewrite validates those again.
-    private boolean isConstrained(ColumnDescriptor column) {
-        return after.checks().stream().anyMatch(check -> reads(check.expressionSql(), column))
-                || after.foreignKeys().stream()
-                        .anyMatch(key -> key.columnIds().contains(column.id()))
-                || session.changes().known().referencesTo(after).stream()
-                        .anyMatch(each -> each.key().referencedColumnIds().contains(column.id()));
+    /// Whether an index has other keys for the same stored values.
+    private boolean changesKeys(ColumnDescriptor column) {
+        return changesOrder(column)
+                || (oldOf(column).type().kind() == TypeKind.CITEXT)
+                        != (column.type().kind() == TypeKind.CITEXT);
+    }
+
+    private boolean changesOrder(ColumnDescriptor column) {
+        return !IndexCollations.keepsOrder(oldOf(column), column, session);
+    }
+
+    /// The stored form of a `cidr` has a flag that readers ignore, but the check of an index compares.
+    private boolean isFromCidr(ColumnDescriptor column) {
+        return changesKind(column) && oldOf(column).type().sameTypeAs(NetworkTypes.CIDR);
     }
 
     private static boolean reads(String sql, ColumnDescriptor column) {

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.dependency.Dependency;
 import io.quorate.sql.catalog.dependency.DependencyGraph;
+import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.part.CommentTarget;
@@ -50,19 +51,19 @@ final class TypeChanges {
             UnaryOperator<TableDescriptor> originals,
             DdlSession session) {
         SchemaTransaction changes = session.changes();
-        List<TableDescriptor> rewritten = new ArrayList<>();
+        List<TableDescriptor> revalued = new ArrayList<>();
         for (TableDescriptor table : tables) {
             if (change(actions, table, originals.apply(table), tables.size() == 1, session)) {
-                rewritten.add(table);
+                revalued.add(table);
             }
         }
         tables.forEach(table ->
                 checkReferences(actions, TableChanges.current(changes, table), changes.known()));
-        rewritten.forEach(table ->
+        revalued.forEach(table ->
                 validateReferences(actions, TableChanges.current(changes, table), session));
     }
 
-    /// Returns whether the rows were rewritten.
+    /// Returns whether values may have changed, or may compare differently.
     private static boolean change(
             List<AlterType> actions,
             TableDescriptor found,
@@ -122,16 +123,31 @@ final class TypeChanges {
         }
         KeptRows kept = new KeptRows(before, after, session);
         if (kept.areValid(using)) {
-            changes.put(after);
+            changes.put(after.withStatistics(kept.statistics()));
             for (IndexDescriptor index : after.secondary()) {
-                if (kept.needsRebuild(index)) {
+                if (kept.needsRebuild(index) || changesClasses(index, before)) {
+                    if (changes.known().isReferenced(after)) {
+                        IndexRebuilds.refusePending(after, "ALTER TABLE", session);
+                    }
                     IndexRebuilds.recompute(after.oid(), index, session);
                 }
             }
-            return false;
+            for (CheckDescriptor check : after.checks()) {
+                if (kept.needsValidation(check)) {
+                    ConstraintChanges.validate(
+                            check, TableChanges.current(changes, after), session);
+                }
+            }
+            return kept.changesMeaning();
         }
         TableRewrites.alter(source, after, using, session);
         return true;
+    }
+
+    /// Whether a new collation of the table has given an older index Unicode's character classes.
+    private static boolean changesClasses(IndexDescriptor index, TableDescriptor before) {
+        IndexDescriptor old = before.index(index.oid());
+        return old != null && old.hasUnicodeClasses() != index.hasUnicodeClasses();
     }
 
     private static ColumnDescriptor columnOf(TableDescriptor table, AlterType action) {

@@ -19,6 +19,7 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.system.PrivilegeFunctions;
 import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.system.SystemCatalog;
+import io.quorate.sql.system.pgcatalog.FileNodes;
 import io.quorate.sql.system.pgcatalog.LargeObjectFamily;
 import io.quorate.sql.system.trace.StatementsView;
 import io.quorate.sql.type.NetworkTypes;
@@ -74,6 +75,8 @@ public final class CatalogCalls {
                             ? LargeObjectFamily.commentOf(
                                     withFreshSnapshot(transaction), schema, oid)
                             : overCatalog(function, arguments, schema);
+            case "pg_relation_filenode" ->
+                    FileNodes.of((Long) Check.present(arguments[0], "it is strict"), schema);
             case "pg_current_wal_lsn" -> cluster.changeLog().current();
             case "pg_logical_emit_message" -> slots.emit(arguments);
             case "pg_create_logical_replication_slot",

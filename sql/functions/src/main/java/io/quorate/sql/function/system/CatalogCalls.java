@@ -71,6 +71,7 @@ public final class CatalogCalls {
                     "pg_get_function_result",
                     "pg_get_function_arguments",
                     "pg_get_function_identity_arguments",
+                    "pg_relation_filenode",
                     "pg_relation_size",
                     "pg_relation_size(regclass)",
                     "pg_total_relation_size",

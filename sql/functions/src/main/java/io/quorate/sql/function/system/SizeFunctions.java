@@ -3,6 +3,7 @@ package io.quorate.sql.function.system;
 import static io.quorate.sql.function.registry.Args.longAt;
 import static io.quorate.sql.function.registry.Args.numericAt;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.function.registry.FunctionErrors;
@@ -12,6 +13,7 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
+import io.quorate.sql.type.ValueCompression;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.numeric.Numeric;
@@ -22,7 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_column_size`, `pg_size_pretty` and its inverse, `pg_size_bytes`.
+/// `pg_column_size`, `pg_column_compression`, `pg_size_pretty` and its inverse, `pg_size_bytes`.
 final class SizeFunctions {
     private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB", "PB");
     private static final List<String> INPUT_UNITS =
@@ -45,6 +47,16 @@ final class SizeFunctions {
                 signature -> {
                     SqlType type = signature.argumentTypes().getFirst();
                     return (c, a) -> sizeOf(type, a[0]);
+                });
+        registry.binding(
+                "pg_column_compression",
+                signature -> {
+                    SqlType type = signature.argumentTypes().getFirst();
+                    return (c, a) -> {
+                        ByteWriter out = new ByteWriter();
+                        ValueEncoding.encode(type, Check.present(a[0], "it is strict"), out);
+                        return ValueCompression.appliesTo(out.toSlice()) ? "zstd" : null;
+                    };
                 });
         registry.function("pg_size_bytes", (c, a) -> parse(Args.textAt(a, 0)));
         registry.function("pg_size_pretty", (c, a) -> pretty(Numeric.of(longAt(a, 0))));

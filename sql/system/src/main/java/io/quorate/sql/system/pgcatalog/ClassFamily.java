@@ -124,7 +124,6 @@ public final class ClassFamily {
         Inheritance.Key parts = listed.inheritance().key();
         Partitioning.Bound bound = listed.inheritance().bound();
         boolean hasChildren = listed.hasChildren(schema);
-        long storage = table.primary().storage();
         RelationEstimate size = RelationEstimate.ofTable(table, schema);
         relation(
                         schema,
@@ -138,7 +137,7 @@ public final class ClassFamily {
                 .set("relam", parts == null ? Oids.HEAP : 0)
                 .set("reltuples", (Object) size.rows())
                 .set("relpages", size.pages())
-                .set("relfilenode", storage == 0 ? table.oid() : storage)
+                .set("relfilenode", parts == null ? FileNodes.of(table.oid(), table.primary()) : 0)
                 .set("relhasrules", table.query() != null)
                 .set("relispopulated", table.query() == null || table.query().populated())
                 .set("relnatts", table.nextColumnId() - 1)
@@ -168,6 +167,7 @@ public final class ClassFamily {
                     .set("relpersistence", persistence(table.schema(), table.isUnlogged()))
                     .set("relowner", RoleFamily.owner(schema, table.oid()))
                     .set("relam", AccessMethods.oidOf(index))
+                    .set("relfilenode", parts == null ? FileNodes.of(index.oid(), index) : 0)
                     .set("reltuples", (Object) indexSize.rows())
                     .set("relpages", indexSize.pages())
                     .set("reloptions", AccessMethods.options(index))
