@@ -38,6 +38,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Partitioning.Bound;
 import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.DataStatement;
@@ -155,7 +156,11 @@ public final class Binder {
         }
         return new Bound(
                 binding.readsVersions() && binding.isForExecution()
-                        ? VersionComparisons.guard(bound, binding.context().format().positions())
+                        ? VersionComparisons.guard(
+                                bound,
+                                binding.exposes(VersionColumn.CTID)
+                                        ? binding.context().format().positions()
+                                        : null)
                         : bound,
                 binding.privileges());
     }

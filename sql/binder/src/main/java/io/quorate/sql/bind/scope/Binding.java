@@ -235,6 +235,10 @@ public final class Binding {
         statement().castsTids = true;
     }
 
+    public boolean exposes(VersionColumn column) {
+        return systemColumns.contains(column);
+    }
+
     /// Whether the statement may compute values from a `ctid` or an `xmin`.
     public boolean readsVersions() {
         return statement().castsTids || !systemColumns.isEmpty();

@@ -14,6 +14,7 @@ import io.quorate.sql.type.tid.RowPositions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Rewrites the comparisons of a bound statement in which one operand has an [VersionOrigin]. The other operand then passes through one
 /// of the [SavedVersions] functions.
@@ -23,10 +24,10 @@ public final class VersionComparisons {
     /// Whether the statement updates or deletes rows, which it must not choose by the order of `xmin`.
     private final boolean changesRows;
 
-    private final RowPositions positions;
+    private final @Nullable RowPositions positions;
 
     private VersionComparisons(
-            VersionOrigins origins, boolean changesRows, RowPositions positions) {
+            VersionOrigins origins, boolean changesRows, @Nullable RowPositions positions) {
         this.positions = positions;
         this.origins = origins;
         this.changesRows = changesRows;
@@ -34,9 +35,11 @@ public final class VersionComparisons {
 
     /// Returns the statement with its guards. Throws 0A000 if it changes rows and sorts by `xmin`,
     /// or depends on the [KeyOrder].
-    public static BoundStatement guard(BoundStatement statement, RowPositions positions) {
+    ///
+    /// @param positions those of the session; null unless the statement reads `ctid`
+    public static BoundStatement guard(BoundStatement statement, @Nullable RowPositions positions) {
         BoundStatement guarded = guard(statement, new VersionOrigins(), positions);
-        if (!(guarded instanceof BoundStatement.BoundQuery query)) {
+        if (positions == null || !(guarded instanceof BoundStatement.BoundQuery query)) {
             return guarded;
         }
         List<VersionOrigin> row = new VersionOrigins().of(query.rel());
@@ -58,10 +61,10 @@ public final class VersionComparisons {
     }
 
     private static BoundStatement guard(
-            BoundStatement statement, VersionOrigins origins, RowPositions positions) {
+            BoundStatement statement, VersionOrigins origins, @Nullable RowPositions positions) {
         List<VersionOrigin> row = origins.enter(statement);
         TableDescriptor target = origins.tableGivenTidTexts(statement, row);
-        if (target != null) {
+        if (target != null && positions != null) {
             storePositions(target, positions);
         }
         VersionComparisons level =
