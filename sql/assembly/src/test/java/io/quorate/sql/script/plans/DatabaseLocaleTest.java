@@ -13,6 +13,7 @@ import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,41 @@ final class DatabaseLocaleTest {
     void aLocaleThatWouldHaveOtherRulesIsRefusedWithARemedy(String object) {
         assertThat(String.join("\n", Statements.answer(session, "CREATE " + object)))
                 .contains("ERROR 0A000", "HINT");
+    }
+
+    @Test
+    void theDefaultLocaleHasThePlansOfTheEarlierDefault() {
+        List<String> queries =
+                List.of(
+                        "SELECT a FROM t WHERE a LIKE 'x%' ORDER BY a LIMIT 5",
+                        "SELECT a FROM t WHERE a ~ '^xy\\d'",
+                        "SELECT a FROM t WHERE lower(b) = 'x' ORDER BY lower(b)",
+                        "SELECT a FROM t WHERE lower(b) LIKE 'x%'",
+                        "SELECT a FROM t WHERE b ILIKE '%xyz%' OR b ~* 'abc\\w'",
+                        "SELECT a FROM t WHERE n = 'x' OR n > 'y'",
+                        "SELECT a FROM t WHERE to_tsvector('english', b) @@ to_tsquery('english', 'cat')",
+                        "SELECT upper(b), max(a) FROM t WHERE b !~ '\\s' GROUP BY 1",
+                        "SELECT min(a) FROM t",
+                        "SELECT count(*) FROM t x JOIN t y ON x.a = y.n");
+        List<List<String>> plans = new ArrayList<>();
+        for (String options : List.of("", "LOCALE 'C' COLLATION_VERSION 'quorate 7'")) {
+            enter(options);
+            Statements.run(
+                    session,
+                    """
+                    CREATE EXTENSION pg_trgm; CREATE TABLE t (a text PRIMARY KEY, b text, n name UNIQUE); CREATE INDEX ON t (lower(b));
+                    CREATE INDEX ON t USING gin (b gin_trgm_ops); CREATE INDEX ON t USING gin (to_tsvector('english', b)); SET enable_seqscan = off
+                    """);
+            plans.add(
+                    queries.stream()
+                            .flatMap(query ->
+                                    Statements.answer(session, "EXPLAIN " + query).stream())
+                            .toList());
+        }
+        assertThat(plans.getFirst()).isEqualTo(plans.getLast());
+        assertThat(String.join("\n", plans.getFirst()))
+                .contains("t_lower_idx", "t_b_idx", "t_to_tsvector_idx")
+                .doesNotContain("ERROR");
     }
 
     @Test

@@ -290,6 +290,15 @@ public final class Collations {
                 || columnClasses(type, one, schema) != columnClasses(type, other, schema);
     }
 
+    /// Whether one column cannot stand for another, as a child's for its parent's. Without exact
+    /// locales, stored definitions may differ in their classes.
+    public static boolean mismatch(
+            SqlType type, @Nullable Collation one, @Nullable Collation other, Schema schema) {
+        return schema.hasExactLocales()
+                ? differ(type, one, other, schema)
+                : differInOrder(type, one, other, schema);
+    }
+
     /// As [Collation#conflict], for two columns of a type in this database.
     public static boolean differInOrder(
             SqlType type, @Nullable Collation one, @Nullable Collation other, Schema schema) {

@@ -153,7 +153,7 @@ final class ParentRules {
                     "child table \"%s\" has different type for column \"%s\""
                             .formatted(child.name(), column.name()));
         }
-        if (Collations.differInOrder(own.type(), own.collation(), column.collation(), schema)) {
+        if (Collations.mismatch(own.type(), own.collation(), column.collation(), schema)) {
             throw new QuorateException(
                     ErrorCode.COLLATION_MISMATCH,
                     "child table \"%s\" has different collation for column \"%s\""

@@ -362,7 +362,7 @@ public final class TableBuilder {
                             noun + " \"" + first.name() + "\" has a type conflict")
                     .withDetail(first.type().format() + " versus " + second.type().format());
         }
-        if (Collations.differInOrder(first.type(), first.collation(), second.collation(), schema)) {
+        if (Collations.mismatch(first.type(), first.collation(), second.collation(), schema)) {
             throw Collations.conflict(
                     noun + " \"" + first.name() + "\" has a collation conflict",
                     first.collation(),

@@ -232,6 +232,20 @@ final class StandbyTest {
         }
     }
 
+    @Test
+    void keepsTheRulesOfAnUpgradedDefaultDatabase(@TempDir Path first, @TempDir Path second)
+            throws IOException, SQLException {
+        try (LocalNode primary = new LocalNode(first);
+                LocalNode standby = new LocalNode(second)) {
+            create(
+                    primary,
+                    standby,
+                    "TEMPLATE template0 LOCALE 'C' COLLATION_VERSION 'quorate 7'",
+                    "CREATE TABLE street (name text PRIMARY KEY CHECK (upper(name) = 'SS')); INSERT INTO street VALUES ('ß')");
+            assertThat(Sql.longs(to, "SELECT length(upper(name)) FROM street")).containsExactly(2L);
+        }
+    }
+
     private static String maintaining(String statements) {
         return "BEGIN READ WRITE; SET LOCAL quorate_migrate.maintenance = on;"
                 + statements
