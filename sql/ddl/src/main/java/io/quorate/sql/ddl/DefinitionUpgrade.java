@@ -181,7 +181,7 @@ public final class DefinitionUpgrade {
             return sql;
         }
         try {
-            String bound = bind.apply(Parser.parseExpression(sql));
+            String bound = bind.apply(withPathMatches(Parser.parseExpression(sql)));
             warnOfSettings(Parser.parseExpression(bound), what);
             return bound;
         } catch (QuorateException error) {
@@ -198,7 +198,7 @@ public final class DefinitionUpgrade {
             StoredQuery bound =
                     session.definitions(query.searchPath())
                             .keepingRelativeTimes()
-                            .view((Query) Parser.parseStatement(query.sql()))
+                            .view(withPathMatches((Query) Parser.parseStatement(query.sql())))
                             .query();
             warnOfSettings(Parser.parseStatement(bound.sql()), session.described(view));
             return bound;
@@ -206,6 +206,26 @@ public final class DefinitionUpgrade {
             skip(session.described(view), error);
             return query;
         }
+    }
+
+    /// Keeps `@@` between two literals a JSON path match, its only meaning in unbound text.
+    private static <T extends Node> T withPathMatches(T tree) {
+        return Trees.rewrite(
+                tree,
+                node ->
+                        node instanceof Expression.BinaryOperator match
+                                        && match.operator().symbol().equals("@@")
+                                        && match.left() instanceof Expression.StringLiteral
+                                        && match.right() instanceof Expression.StringLiteral
+                                ? new Expression.BinaryOperator(
+                                        match.operator(),
+                                        new Expression.Cast(
+                                                match.left(),
+                                                Parser.parseType("pg_catalog.jsonb"),
+                                                0),
+                                        match.right(),
+                                        match.position())
+                                : node);
     }
 
     /// The creator's search path was not stored: the object's own schema comes first, then public, then the rest.

@@ -383,7 +383,7 @@ final class Views {
                                 + " to "
                                 + typeOf(now, schema));
             }
-            if (Collations.differInOrder(old.type(), old.collation(), now.collation(), schema)) {
+            if (Collations.mismatch(old.type(), old.collation(), now.collation(), schema)) {
                 throw new QuorateException(
                         ErrorCode.INVALID_TABLE_DEFINITION,
                         "cannot change collation of view column \"%s\" from \"%s\" to \"%s\""

@@ -13,7 +13,6 @@ import io.quorate.sql.bind.resolve.CursorRows;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.TypeBinder;
-import io.quorate.sql.bind.resolve.UntypedMatch;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
@@ -277,14 +276,6 @@ public final class ExpressionBinder {
                 && binary.right() instanceof Compound.ScalarQuery right) {
             return conditions.rowAndQuery(
                     binary.operator(), left, right.query(), binary.position());
-        }
-        if (UntypedMatch.mayBe(binary)) {
-            // The literals choose the operator, so no cached plan may leave them open.
-            List<Expr> operands =
-                    binding.literals()
-                            .closed(() -> bindAll(List.of(binary.left(), binary.right())));
-            return UntypedMatch.bind(
-                    binary, operands.getFirst(), operands.getLast(), binding, operators);
         }
         Expr left = bind(binary.left());
         Expr right = bind(binary.right());
