@@ -47,7 +47,7 @@ final class LateralGuards {
     private static Rel filtered(Rel input, Expr condition) {
         Rel rel = input;
         List<Expr> above = new ArrayList<>();
-        for (Expr conjunct : Exprs.conjuncts(condition)) {
+        for (Expr conjunct : withCommonGuards(condition, input)) {
             Rel guarded = tryPlace(rel, conjunct);
             if (guarded == null) {
                 above.add(conjunct);
@@ -56,6 +56,38 @@ final class LateralGuards {
             }
         }
         return above.isEmpty() ? rel : new Rel.Filter(rel, Exprs.and(above));
+    }
+
+    /// Returns the conjuncts of a condition, and what all branches of an OR require of the left side
+    /// of an inner lateral join, if they differ only in their values. [Disjunctions] cannot factor
+    /// that out in a cached plan, where equal literals are different parameters.
+    private static List<Expr> withCommonGuards(Expr condition, Rel rel) {
+        List<Expr> conjuncts = Exprs.conjuncts(condition);
+        if (rel instanceof Rel.Lateral lateral && lateral.kind() == JoinKind.INNER) {
+            int width = lateral.left().types().size();
+            for (Expr conjunct : Exprs.conjuncts(condition)) {
+                Expr guard = Disjunctions.restriction(conjunct, slots -> slots.length() <= width);
+                if (guard != null
+                        && Exprs.slots(conjunct).length() > width
+                        && guard.children().stream()
+                                        .map(LateralGuards::withoutValues)
+                                        .distinct()
+                                        .count()
+                                == 1) {
+                    conjuncts.add(guard);
+                }
+            }
+        }
+        return conjuncts;
+    }
+
+    private static Expr withoutValues(Expr expr) {
+        return Exprs.rewrite(
+                expr,
+                each ->
+                        each instanceof Expr.Constant || each instanceof Expr.Parameter
+                                ? Expr.Constant.nullOf(each.type())
+                                : each);
     }
 
     /// Applies a conjunct at a lateral join inside a relation. Returns null if it guards none.
@@ -168,7 +200,7 @@ final class LateralGuards {
         int width = written.left().types().size();
         Rel.Lateral lateral = written;
         List<Expr> shared = new ArrayList<>();
-        for (Expr conjunct : Exprs.conjuncts(written.condition())) {
+        for (Expr conjunct : withCommonGuards(written.condition(), written)) {
             BitSet slots = Exprs.slots(conjunct);
             Rel.Lateral guarded = null;
             if (slots.length() > width) {
