@@ -139,6 +139,32 @@ final class StandbyTest {
     }
 
     @Test
+    void anUnloggedTableIsReportedAndArrivesWithThePromotion(
+            @TempDir Path first, @TempDir Path second) throws IOException, SQLException {
+        try (LocalNode primary = new LocalNode(first);
+                LocalNode standby = new LocalNode(second)) {
+            create(
+                    primary,
+                    standby,
+                    "",
+                    "CREATE TABLE person (id int PRIMARY KEY); CREATE UNLOGGED TABLE login (id serial PRIMARY KEY, person int REFERENCES person)");
+            await(
+                    "quorate_internal.subscriptions WHERE state = 'incomplete' AND unfollowed = 'public.login is not streamed completely'");
+            Sql.execute(
+                    from,
+                    "TRUNCATE person CASCADE; INSERT INTO person VALUES (7); INSERT INTO login (person) VALUES (7)");
+            await("person");
+            assertThat(Sql.longs(to, "SELECT person FROM login")).isEmpty();
+
+            run(0, "standby", "promote");
+
+            assertThat(Sql.longs(to, "SELECT person FROM login")).containsExactly(7L);
+            assertThat(Sql.longs(to, "SELECT count(*) FROM pg_class WHERE relpersistence = 'u'"))
+                    .containsExactly(3L);
+        }
+    }
+
+    @Test
     void aPromotionRightAfterABurstRepeatsNoValue(@TempDir Path first, @TempDir Path second)
             throws IOException, SQLException {
         try (LocalNode standby = new LocalNode(second)) {

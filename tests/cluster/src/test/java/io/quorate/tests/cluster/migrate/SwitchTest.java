@@ -119,6 +119,19 @@ final class SwitchTest {
     }
 
     @Test
+    void anUnloggedTableMovesWithFinishAndReturnsWithRevert() throws Exception {
+        create(
+                "cached",
+                SHOP
+                        + "; CREATE UNLOGGED TABLE cache (n int PRIMARY KEY); INSERT INTO cache VALUES (1)");
+        assertThat(run(0, "migrate", "finish", "--reverse"))
+                .contains("WARNING: public.cache is unlogged");
+        write(to, "INSERT INTO cache VALUES (2)");
+        run(0, "migrate", "revert");
+        assertThat(Sql.longs(from, "SELECT n FROM cache ORDER BY n")).containsExactly(1L, 2L);
+    }
+
+    @Test
     void aFailedOrAbandonedFinishLeavesTheSourceWritable() throws Exception {
         create("failed", SHOP);
         assertThatThrownBy(() ->
