@@ -22,8 +22,8 @@ class ObjectFormatTest {
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 701008660",
-        "TABLE, 1182148974",
-        "SEQUENCE, 3741695771",
+        "TABLE, 555749415",
+        "SEQUENCE, 2512893797",
         "VIEW, 1477479506",
         "ROUTINE, 2374493605",
         "COLLATION, 3123922983"
