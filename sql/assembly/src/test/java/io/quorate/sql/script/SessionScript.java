@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 ///
 /// Blank lines part its blocks. A block is a remark, whose lines begin with `#`, or a statement,
 /// `----` and the answer. The answers are PostgreSQL's, except those of EXPLAIN and of a block
-/// directly below a remark `# Ours:`. A first remark `# Database: OPTIONS` gives the options of
+/// directly below a remark `# Ours (NAME)`. A first remark `# Database: OPTIONS` gives the options of
 /// CREATE DATABASE. A remark `# Cluster version: N` holds the cluster at that version.
 public record SessionScript(Path file, List<String> blocks) {
     private static final String NAMES = "quorate.scripts";
