@@ -24,6 +24,9 @@ record ExpectedError(@Nullable String sqlState, Pattern message, String written)
     /// DuckDB's mark of a regular expression below the rule.
     private static final String REGEX = "<REGEX>:";
 
+    /// The reason that the driver gives the server when it aborts a valid COPY FROM STDIN.
+    private static final String ABORTED_COPY = "only supported using the CopyManager API";
+
     /// Reads what follows `error` on the first line: a SQLSTATE, a regular expression, both or none.
     ///
     /// @param below the lines after `----`, which hold a part of the message
@@ -47,11 +50,15 @@ record ExpectedError(@Nullable String sqlState, Pattern message, String written)
     }
 
     /// Returns whether an error is this one. The message may have the prefix of the engine's driver.
+    /// An error that our driver causes never matches, because the server has not refused the SQL.
     boolean matches(SQLException error) {
         String whole = String.valueOf(error.getMessage());
         ServerErrorMessage sent =
                 error instanceof PSQLException raised ? raised.getServerErrorMessage() : null;
-        String bare = sent == null ? whole : String.valueOf(sent.getMessage());
+        if (sent == null || whole.contains(ABORTED_COPY)) {
+            return false;
+        }
+        String bare = String.valueOf(sent.getMessage());
         return (sqlState == null || sqlState.equals(error.getSQLState()))
                 && Stream.of(bare, "pq: " + bare, whole, "db error: " + whole)
                         .anyMatch(message.asPredicate());

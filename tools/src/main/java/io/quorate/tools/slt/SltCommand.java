@@ -88,13 +88,20 @@ public final class SltCommand implements Callable<Integer> {
         journal.done().forEach(result -> done.put(result.report().file(), result));
         try (SltSource source = new SltSource(paths)) {
             List<SltSource.Script> open = new ArrayList<>();
+            int reused = 0;
             for (SltSource.Script script : source.scripts(step)) {
                 SltResult result = done.get(script.name());
                 if (result == null) {
                     open.add(script);
                 } else {
                     summary.add(script.folder(), result);
+                    reused++;
                 }
+            }
+            if (reused > 0) {
+                out.printf(
+                        "The results of %,d files are from %s. Delete it to run them again.%n",
+                        reused, journalFile);
             }
             new SltCampaign(
                             ConnectionUrl.completed(SltUrl.toJdbc(url), System.getenv()),

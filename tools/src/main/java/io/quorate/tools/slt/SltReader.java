@@ -19,6 +19,7 @@ final class SltReader {
     /// Why many records of the SQLite corpus are kept from PostgreSQL, which has taken them since 8.4.
     private static final String OBSOLETE = "requires AS when renaming output columns";
 
+    private static final String MISSING_BLANK = "a blank line is missing before this record";
     private static final String RULE = "----";
     private static final String TYPE_LETTERS = "[BDFIOPRT?]+";
     private static final Pattern TYPES = Pattern.compile(TYPE_LETTERS);
@@ -169,6 +170,13 @@ final class SltReader {
     private SltRecord failing(String expectation) throws Fault {
         int start = line;
         Body body = body();
+        // A query without types, which would make this record fail with a syntax error. In other
+        // records the word is left to the server, since it may be a column's name.
+        int query = lines.subList(start, line).indexOf("query");
+        if (query >= 0 && body.below() != null) {
+            line = start + query + 1;
+            throw new Fault(MISSING_BLANK);
+        }
         try {
             return new SltRecord.Failing(
                     ExpectedError.of(expectation, body.below() == null ? List.of() : body.below()),
@@ -239,7 +247,7 @@ final class SltReader {
         while (continues()) {
             String text = lines.get(line++);
             if (RECORD_START.matcher(text).matches()) {
-                throw new Fault("a blank line is missing before this record");
+                throw new Fault(MISSING_BLANK);
             } else if (below != null) {
                 below.add(text);
             } else if (text.equals(RULE)) {

@@ -61,6 +61,8 @@ public final class SltRunner {
             SltSplits splits = splitSeed == null ? null : new SltSplits(splitSeed);
             SltRecord current = new SltRecord.Statement(null, "", 1);
             try (Statement statement = connection.createStatement()) {
+                // The driver would rewrite `{fn …}` and the like before the server sees them.
+                statement.setEscapeProcessing(false);
                 for (SltRecord record : records) {
                     current = record;
                     if (splits != null && record instanceof SltRecord.Query) {

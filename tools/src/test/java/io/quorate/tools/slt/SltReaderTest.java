@@ -113,6 +113,7 @@ class SltReaderTest {
                     statement ok/SELECT 1/----/2           | 1 | has no expected result
                     statement error f(/x                   | 1 | the expected error cannot be read
                     statement error/x/query I/SELECT 1     | 3 | a blank line is missing
+                    statement error/x/query/SELECT 1/----  | 3 | a blank line is missing
                     query I/SELECT 1/----/1/statement ok/x | 5 | a blank line is missing
                     query I nosort alone/SELECT 1          | 1 | no other has its label
                     statement error//SELECT 1              | 1 | the record has no SQL

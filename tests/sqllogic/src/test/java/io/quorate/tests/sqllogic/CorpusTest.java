@@ -137,11 +137,15 @@ class CorpusTest {
         assertThat(QuorateCommand.run(new PrintWriter(first), command)).isZero();
         assertThat(first.toString())
                 .contains("[4/4] ", "total: 12 passed, 0 failed, 0 skipped in 4 files");
-        assertThat(Files.readAllLines(journal)).hasSize(4);
+        // Indented lines name the records that were slow.
+        assertThat(Files.readAllLines(journal))
+                .filteredOn(line -> !line.startsWith(" "))
+                .hasSize(4);
         StringWriter second = new StringWriter();
         assertThat(QuorateCommand.run(new PrintWriter(second), command)).isZero();
         assertThat(second.toString())
                 .doesNotContain("[1/")
+                .contains("The results of 4 files are from " + journal)
                 .contains("total: 12 passed, 0 failed, 0 skipped in 4 files");
     }
 

@@ -66,10 +66,10 @@ class PostgresqlOracleTest {
         try (Connection connection = connect()) {
             SltReport right = Corpus.runResource(connection, "/slt/newer.slt");
             assertThat(right.failures()).isEmpty();
-            assertThat(right.passed()).isEqualTo(21);
+            assertThat(right.passed()).isEqualTo(23);
             SltReport wrong = Corpus.runResource(connection, "/slt/newer-failing.slt");
             assertThat(wrong.passed()).isOne();
-            assertThat(wrong.failed()).isEqualTo(18);
+            assertThat(wrong.failed()).isEqualTo(21);
         }
     }
 
