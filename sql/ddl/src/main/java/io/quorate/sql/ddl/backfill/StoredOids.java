@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Translates the `reg…` values in copied tables, whose rows were copied as bytes and still have the oids of the source.
 /// A table is rewritten only if one of its values changes. A value of type `oid` may be any
-/// number, so it is never changed. The copy fails if a value would be left naming the wrong object.
+/// number, so it is never changed. If it names a copied object, the copy of a template fails. A
+/// restore keeps the number, as `pg_restore` does, since nobody can change the source any more.
 public final class StoredOids {
     private static final long FIRST_USER_OID = 16_384;
 
@@ -49,6 +50,9 @@ public final class StoredOids {
     private final Mapping mapping;
     private final DdlSession session;
 
+    /// The source of a restore. Null for a template.
+    private final @Nullable Schema past;
+
     /// The oids that both a renumbered object and a large object have.
     private final Set<Long> largeObjects = new HashSet<>();
 
@@ -58,7 +62,8 @@ public final class StoredOids {
         @Nullable Long newOid(long old);
     }
 
-    public StoredOids(Mapping mapping, DdlSession session) {
+    public StoredOids(Mapping mapping, @Nullable Schema past, DdlSession session) {
+        this.past = past;
         this.mapping = mapping;
         this.session = session;
     }
@@ -66,12 +71,18 @@ public final class StoredOids {
     /// Translates all tables of a database that this transaction has created.
     ///
     /// @param roles gives null for an oid that is not a role's
+    /// @param past the source of a restore, or null for a template
     public static void translateDatabase(
-            long database, Renumbering numbers, Mapping roles, DdlSession session) {
+            long database,
+            Renumbering numbers,
+            Mapping roles,
+            @Nullable Schema past,
+            DdlSession session) {
         Schema copy = session.changes().catalog().schema(database);
         StoredOids oids =
                 new StoredOids(
                         oid -> numbers.has(oid) ? (Long) numbers.id(oid) : roles.newOid(oid),
+                        past,
                         session);
         session.changes()
                 .temporary()
@@ -94,14 +105,14 @@ public final class StoredOids {
         }
         Set<ColumnDescriptor> changed = new LinkedHashSet<>();
         Set<ColumnDescriptor> dangling = new LinkedHashSet<>();
-
+        Set<ColumnDescriptor> untranslated = new LinkedHashSet<>();
         Backfill.forEachRow(
                 table,
                 session.changes(),
                 row -> {
                     for (ColumnDescriptor column : columns) {
                         Object value = row[table.positionOf(column.id())];
-                        requireNoRenumberedObject(value, column, table);
+                        findRenumberedObjects(value, column, table, untranslated);
                         translated(
                                 TYPES,
                                 column.type(),
@@ -122,6 +133,11 @@ public final class StoredOids {
                 session.warn(
                         "01000",
                         describe(column, table) + " has OIDs of objects that do not exist here"));
+        untranslated.forEach(column ->
+                session.warn(
+                        "01000",
+                        describe(column, table)
+                                + " keeps its numbers, as after a dump, but the objects with those OIDs have others now"));
         for (ColumnDescriptor column : changed) {
             if (isInPartitionKey(column, table)) {
                 throw refusal(
@@ -136,17 +152,24 @@ public final class StoredOids {
         }
     }
 
-    /// Throws if a value has an `oid` of an object that has another one now. Large objects keep
-    /// their oids, which a user may have chosen, so the number of one stands for that object.
-    private void requireNoRenumberedObject(
-            @Nullable Object value, ColumnDescriptor column, TableDescriptor table) {
+    /// Adds the column to `found`, or throws for a template, if a value has an `oid` of an object
+    /// that has another one now. Large objects keep their oids, which a user may have chosen, so
+    /// the number of one stands for that object.
+    private void findRenumberedObjects(
+            @Nullable Object value,
+            ColumnDescriptor column,
+            TableDescriptor table,
+            Set<ColumnDescriptor> found) {
         translated(
                 PLAIN_OID,
                 column.type(),
                 value,
                 old -> {
                     Long oid = mapping.newOid(old);
-                    if (oid != null && oid != old && !isLargeObject(old)) {
+                    if (oid == null || oid == old || isLargeObject(old)) {
+                        return null;
+                    }
+                    if (past == null) {
                         throw refusal(
                                 column,
                                 table,
@@ -154,6 +177,7 @@ public final class StoredOids {
                                         .formatted(old),
                                 "Change the original's column to a type such as regclass, which is translated, or to bigint.");
                     }
+                    found.add(column);
                     return null;
                 });
     }
@@ -168,10 +192,10 @@ public final class StoredOids {
                         && largeObjects.add(oid));
     }
 
-    /// Throws if the oid of a missing object belongs to an unrelated one in this cluster.
+    /// Throws if an object of the source is missing, and its oid belongs to an unrelated one in this
+    /// cluster. A value that named nothing in the source keeps its number, as after a dump.
     private void requireUnused(long oid, ColumnDescriptor column, TableDescriptor table) {
-        Schema live = session.changes().known();
-        if (live.holderOf(oid) != null || live.role(oid) != null) {
+        if (past != null && isUsed(oid, past) && isUsed(oid, session.changes().known())) {
             throw refusal(
                     column,
                     table,
@@ -179,6 +203,10 @@ public final class StoredOids {
                             .formatted(oid),
                     "Create or restore that object first.");
         }
+    }
+
+    private static boolean isUsed(long oid, Schema schema) {
+        return schema.holderOf(oid) != null || schema.role(oid) != null;
     }
 
     private void rewrite(TableDescriptor table, Set<ColumnDescriptor> columns) {

@@ -58,6 +58,7 @@ final class TemplateCopy {
                 database.oid(),
                 numbers,
                 oid -> template.role(oid) == null ? null : (Long) oid,
+                null,
                 session);
     }
 

@@ -113,6 +113,7 @@ public final class DatabaseRestore {
                     database.oid(),
                     numbers,
                     oid -> past.role(oid) == null ? null : roles.find(oid),
+                    past,
                     session);
         }
     }

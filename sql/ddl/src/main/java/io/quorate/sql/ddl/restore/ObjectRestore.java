@@ -292,6 +292,7 @@ public final class ObjectRestore {
                                     ? (Long) numbers.id(oid)
                                     : found;
                         },
+                        past,
                         session);
         own.tables().keySet().forEach(old -> oids.translateIn(numbers.id(old)));
     }

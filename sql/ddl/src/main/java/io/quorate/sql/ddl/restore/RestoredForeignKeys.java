@@ -29,9 +29,6 @@ import java.util.TreeMap;
 /// They come back NOT VALID, which needs no look at any row. A partitioned table cannot have such a key, so its keys are
 /// checked at once. A key that cannot come back fails the restore.
 final class RestoredForeignKeys {
-    private static final String WHOLE_DATABASE =
-            "Restore a copy of the whole database, and take the rows from there.";
-
     private final Schema past;
     private final Counterparts counterparts;
     private final Set<Long> restored;
@@ -83,7 +80,8 @@ final class RestoredForeignKeys {
                         key,
                         table,
                         "the referenced columns of " + target + " have changed",
-                        WHOLE_DATABASE);
+                        "Create an empty table \"%s\", and restore this one under another name. That copy has no such keys."
+                                .formatted(table.name()));
             }
             if (!session.principal()
                     .hasOnColumn(

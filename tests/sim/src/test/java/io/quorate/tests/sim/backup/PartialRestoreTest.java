@@ -136,12 +136,40 @@ class PartialRestoreTest {
     }
 
     @Test
+    void numbersThatCannotBeTranslatedAreRestoredAsFromADump() {
+        String numbers =
+                "SELECT relid::bigint FROM audit; SELECT count(*), sum(rel::oid::bigint) FROM gone";
+        try (BackupCluster cluster = new BackupCluster(1, 0)) {
+            cluster.client(() -> {
+                // The copies get oids that values of `gone` have.
+                cluster.sql(
+                        """
+                        CREATE TABLE audit (relid oid); INSERT INTO audit VALUES ('audit'::regclass); \
+                        CREATE TABLE gone (rel regclass); \
+                        INSERT INTO gone SELECT max(oid)::bigint + generate_series(1, 2000) FROM pg_class WHERE relname = 'gone'; \
+                        DELETE FROM gone WHERE rel::text !~ '^[0-9]+$' OR rel::oid IN (SELECT oid FROM pg_type)\
+                        """);
+                List<String> before = cluster.sql(numbers);
+                cluster.backup(directory, false, Duration.ZERO);
+
+                cluster.restorePart(directory, null, new Selection(FIRST, null, "copy", null));
+                assertThat(cluster.sql(0, "copy", numbers)).isEqualTo(before);
+                cluster.sql("DROP TABLE audit, gone");
+                for (String table : List.of("audit", "gone")) {
+                    cluster.restorePart(directory, null, new Selection(FIRST, table, null, null));
+                }
+                assertThat(cluster.sql(numbers)).isEqualTo(before);
+                return true;
+            });
+        }
+    }
+
+    @Test
     void aTableIsRefusedRatherThanRestoredWithWrongOidsOrWithoutItsKey() {
         try (BackupCluster cluster = new BackupCluster(1, 0)) {
             cluster.client(() -> {
                 cluster.sql(
                         """
-                        CREATE TABLE audit (relid oid); INSERT INTO audit VALUES ('audit'::regclass); \
                         CREATE TABLE parted (rel regclass) PARTITION BY HASH (rel); \
                         CREATE TABLE part PARTITION OF parted FOR VALUES WITH (MODULUS 1, REMAINDER 0); \
                         INSERT INTO parted VALUES ('parted'); \
@@ -154,8 +182,8 @@ class PartialRestoreTest {
                 assertRefused(
                         cluster, new Selection(FIRST, null, "copy", null), "cannot copy the OIDs");
                 cluster.sql(
-                        "DROP TABLE audit, parted, indexed, team, member; CREATE OR REPLACE FUNCTION checked(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 1 / $1'");
-                for (String table : List.of("audit", "parted", "indexed")) {
+                        "DROP TABLE parted, indexed, team, member; CREATE OR REPLACE FUNCTION checked(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 1 / $1'");
+                for (String table : List.of("parted", "indexed")) {
                     assertRefused(
                             cluster,
                             new Selection(FIRST, table, null, null),
