@@ -42,6 +42,8 @@ public final class UnloggedRelations {
     }
 
     /// Returns whether a new relation in this schema is unlogged, or throws if it cannot be.
+    /// Until the cluster can record the attribute, a database without publications gets a logged
+    /// relation, as from the nodes of the previous release.
     public static boolean ofNew(Persistence persistence, String schema, DdlSession session) {
         if (persistence != Persistence.UNLOGGED) {
             return false;
@@ -52,10 +54,17 @@ public final class UnloggedRelations {
                     "only temporary relations may be created in temporary schemas");
         }
         ClusterFeature feature = ClusterFeature.UNLOGGED_RELATIONS;
-        if (!session.changes().allows(feature)) {
-            throw ClusterFeature.refusal(feature.description(), feature.since());
+        if (session.changes().allows(feature)) {
+            return true;
         }
-        return true;
+        if (!session.changes().known().replication().publications().isEmpty()) {
+            throw ClusterFeature.refusal(feature.description(), feature.since())
+                    .withDetail("The database has a publication, which could send the rows.");
+        }
+        session.warn(
+                "01000",
+                "the relation is logged, since the cluster's upgrade is not complete; run ALTER ... SET UNLOGGED afterwards, before you create a publication");
+        return false;
     }
 
     /// Returns whether a column's new sequence is unlogged. Without an option, it follows its table.
