@@ -372,6 +372,7 @@ public final class QuorateSql
                         feed.slots(),
                         feed.log(),
                         new DiskShortage(env, meta::nodes),
+                        () -> ClusterSettings.historyRetentionMillis(schemas.catalog()),
                         ClusterClock.of(meta));
         return new HistoryRetention(backups.guard(kept), schemas, ClusterClock.of(meta));
     }

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +48,10 @@ public final class SlotKeeper implements Graveyard {
 
     private final Graveyard others;
     private final DiskShortage disks;
+
+    /// The value of `history_retention`, or 0.
+    private final LongSupplier retentionMillis;
+
     private final SchemaManager schemas;
     private final SlotStore slots;
     private final ChangeLog changes;
@@ -59,8 +64,10 @@ public final class SlotKeeper implements Graveyard {
             SlotStore slots,
             ChangeLog changes,
             DiskShortage disks,
+            LongSupplier retentionMillis,
             @Nullable ClusterClock clock) {
         this.disks = disks;
+        this.retentionMillis = retentionMillis;
         this.clock = clock;
         this.others = others;
         this.schemas = schemas;
@@ -81,9 +88,10 @@ public final class SlotKeeper implements Graveyard {
         long now = found.isEmpty() ? 0 : changes.readable();
         SlotTime time =
                 new SlotTime(now, found.isEmpty() ? RunningTime.UNBROKEN : RunningTime.read(clock));
+        long windowMillis = Math.max(keptMillis, retentionMillis.getAsLong());
         List<Slot> kept =
                 found.stream()
-                        .map(slot -> tend(slot, time, keptMillis))
+                        .map(slot -> tend(slot, time, windowMillis))
                         .filter(Objects::nonNull)
                         .toList();
         gauges.update(kept, time);

@@ -331,7 +331,16 @@ class ReplicationSlotsTest {
                     sleep(10);
                     assertThat(run(KINDS)).isEqualTo("BRIC");
 
+                    run("ALTER SYSTEM SET history_retention = '1h'");
                     SimDisk disk = world.machine(Cluster.NODES.getLast()).disk();
+                    disk.limitBytes(disk.usedBytes() * 5 / 4);
+                    sleep(5);
+                    assertThat(run(STATUS + " WHERE slot_name = 's'"))
+                            .as("its loss would free nothing")
+                            .isEqualTo("reserved");
+
+                    disk.limitBytes(disk.usedBytes() * 100);
+                    run("ALTER SYSTEM RESET history_retention");
                     disk.limitBytes(disk.usedBytes() * 5 / 4);
                     sleep(5);
                     assertThat(run(STATUS + " WHERE slot_name = 'current'")).isEqualTo("reserved");
