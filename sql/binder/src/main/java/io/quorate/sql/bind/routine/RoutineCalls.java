@@ -26,6 +26,7 @@ import io.quorate.sql.catalog.RoutineDescriptor.Kind;
 import io.quorate.sql.catalog.RoutineDescriptor.Parameter;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.Parameters;
@@ -394,7 +395,7 @@ public final class RoutineCalls {
                                         call.position()),
                                 domain);
             } else if (value instanceof Expr.Constant
-                    || value instanceof Expr.Row
+                    || (value instanceof Expr.Row && !isRowOfView(arranged.get(i), given))
                     || (value instanceof Expr.Parameter open && binding.literals().has(open))) {
                 // A row that is made for this call, or read from a literal.
                 value = expressions.checked(value, 0);
@@ -428,6 +429,13 @@ public final class RoutineCalls {
                         ? UserAggregate.resolved(routine, steps, signature, actual, binding)
                         : UserFunctions.resolve(routine.oid(), signature, binding),
                 arguments);
+    }
+
+    /// Whether a written argument already has a view's row type. It is not checked again, since an
+    /// outer join can give it NULL for a domain that refuses NULL.
+    private boolean isRowOfView(Expr argument, List<Expr> given) {
+        return schema.relation(argument.type().oid()) instanceof ViewDescriptor
+                && given.contains(argument);
     }
 
     private PolymorphicDomains polymorphicDomains(Overloads.Match match, WrittenArguments written) {
