@@ -38,8 +38,8 @@ final class KeyOrder {
                 };
     }
 
-    /// Throws 0A000 if the relation picks or numbers the rows of each group by the order of keys. A
-    /// statement that changes rows may not pick the last rows, or all but the first, either.
+    /// Throws 0A000 if the relation picks or numbers the rows of each group by the order of keys, or
+    /// from the last key on. A statement that changes rows may not pick all but the first, either.
     static void check(Rel rel, VersionOrigins origins, boolean changesRows) {
         List<VersionOrigin> row = origins.inputRowOf(rel);
         boolean picks =
@@ -48,22 +48,45 @@ final class KeyOrder {
                             (origins.isPerRow() || !areRanges(aggregate.groups(), origins, row))
                                     && anyInKeyOrder(VersionOrigins.orderOf(rel), origins, row);
                     case Rel.Window window ->
-                            !areRanges(window.partition(), origins, row)
-                                    && anyInKeyOrder(VersionOrigins.orderOf(rel), origins, row);
+                            anyInKeyOrder(
+                                    areRanges(window.partition(), origins, row)
+                                            ? window.order().stream()
+                                                    .limit(1)
+                                                    .filter(order -> order.descending())
+                                                    .map(order -> order.key())
+                                            : VersionOrigins.orderOf(rel),
+                                    origins,
+                                    row);
                     case Rel.Distinct distinct -> origins.sortsByKeyAt(distinct.input()) > 0;
                     case Rel.Limit limit ->
                             origins.sortsByKeyAt(limit.input()) >= 0
                                     && (origins.isPerRow()
+                                            || startsWithLastKey(limit.input(), origins)
                                             || (changesRows && limit.limit() == null));
-                    case Rel.Sort sort ->
-                            changesRows
-                                    && origins.sortsByKeyAt(sort) == 0
-                                    && sort.keys().getFirst().descending();
+                    case Rel.Sort _ -> changesRows && startsWithLastKey(rel, origins);
                     default -> false;
                 };
         if (picks) {
             throw refusal();
         }
+    }
+
+    /// Throws 0A000 if GREATEST or LEAST chooses between two rows.
+    static void check(Expr.Extreme extreme, VersionOrigins origins, List<VersionOrigin> row) {
+        if (extreme.children().stream().filter(each -> origins.of(each, row).isInKeyOrder()).count()
+                > 1) {
+            throw refusal();
+        }
+    }
+
+    private static boolean startsWithLastKey(Rel rel, VersionOrigins origins) {
+        return switch (rel) {
+            case Rel.Project _, Rel.LockRows _ ->
+                    startsWithLastKey(rel.inputs().getFirst(), origins);
+            case Rel.Sort sort ->
+                    origins.sortsByKeyAt(sort) == 0 && sort.keys().getFirst().descending();
+            default -> false;
+        };
     }
 
     /// Whether each group is a range of keys, such as all rows or one of `ntile`'s parts.

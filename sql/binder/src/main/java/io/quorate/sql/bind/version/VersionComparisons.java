@@ -125,6 +125,10 @@ public final class VersionComparisons {
                         switch (each) {
                             case Expr.Subquery subquery -> guardSubquery(subquery, row);
                             case Expr.InList list -> guardList(list, row);
+                            case Expr.Extreme extreme -> {
+                                KeyOrder.check(extreme, origins, row);
+                                yield extreme;
+                            }
                             case Expr.Call _,
                                     Expr.IsDistinct _,
                                     Expr.QuantifiedArray _,
