@@ -38,8 +38,8 @@ final class KeyOrder {
                 };
     }
 
-    /// Throws 0A000 if the relation picks or numbers the rows of each group by the order of keys, or
-    /// from the last key on. A statement that changes rows may not pick all but the first, either.
+    /// Throws 0A000 if the relation picks or numbers the rows of each group by the order of keys,
+    /// or from the last key on. A statement that changes rows may not skip the first rows, either.
     static void check(Rel rel, VersionOrigins origins, boolean changesRows) {
         List<VersionOrigin> row = origins.inputRowOf(rel);
         boolean picks =
