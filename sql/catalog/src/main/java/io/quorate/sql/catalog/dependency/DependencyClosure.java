@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
@@ -64,6 +65,9 @@ public final class DependencyClosure {
     /// The oids of the objects that a quoted body finds by their names.
     private final Set<Long> named = new HashSet<>();
 
+    /// The schemas in which quoted bodies find names through their caller's `search_path`.
+    private final Set<String> searched = new LinkedHashSet<>();
+
     private boolean hasQuotedBody;
     private boolean inspectsTypes;
 
@@ -104,6 +108,19 @@ public final class DependencyClosure {
         DependencyClosure closure = new DependencyClosure(schema, true, true);
         oids.forEach(closure::addWhole);
         return closure.complete();
+    }
+
+    /// Lists the schemas that the quoted bodies behind a table's computations need in `search_path`.
+    /// Only the table's schema, those of the bodies and `public` count.
+    public static Set<String> schemasSearchedBy(TableDescriptor table, Schema schema) {
+        Set<String> schemas = new LinkedHashSet<>();
+        for (Computation each : Computation.in(table, schema)) {
+            if (of(each, schema, true).searched.contains(table.schema())) {
+                schemas.add(table.schema());
+            }
+            schemas.addAll(of(each, schema, false).searched);
+        }
+        return schemas;
     }
 
     public Collection<CatalogObject> objects() {
@@ -275,6 +292,7 @@ public final class DependencyClosure {
 
     private void followNames(QuotedBody body) {
         isOpen |= body.isDynamic();
+        searched.addAll(body.searched());
         for (CatalogObject used : body.used()) {
             named.add(used.oid());
             if (used instanceof OperatorDescriptor operator

@@ -35,6 +35,7 @@ final class QuotedBody {
     private final Set<String> words = new HashSet<>();
     private final Set<CatalogObject> used = new LinkedHashSet<>();
     private final Set<CatalogObject> read = new LinkedHashSet<>();
+    private final Set<String> searched = new LinkedHashSet<>();
     private final boolean isDynamic;
     private final boolean guesses;
 
@@ -67,6 +68,10 @@ final class QuotedBody {
                 addName(at, isInDeclarations);
             }
         }
+        if (routine.attributes().settings().stream()
+                .anyMatch(setting -> setting.name().equals("search_path"))) {
+            searched.clear();
+        }
     }
 
     /// The routines, operators, types, collations and text search configurations. A relation among
@@ -78,6 +83,11 @@ final class QuotedBody {
     /// The tables and views whose rows the body may read.
     Set<CatalogObject> read() {
         return read;
+    }
+
+    /// The schemas in which the body finds unqualified names through its caller's `search_path`.
+    Set<String> searched() {
+        return searched;
     }
 
     /// Whether the body may name a column.
@@ -172,7 +182,14 @@ final class QuotedBody {
                         .sorted()
                         .flatMap(each -> schema.objectsNamed(kind, each, name).stream())
                         .toList();
-        return likely.isEmpty() && guesses ? schema.objectsNamed(kind, null, name) : likely;
+        List<CatalogObject> found =
+                likely.isEmpty() && guesses ? schema.objectsNamed(kind, null, name) : likely;
+        for (CatalogObject each : found) {
+            if (each instanceof CatalogObject.InSchema placed) {
+                searched.add(placed.schema());
+            }
+        }
+        return found;
     }
 
     private Token token(int at) {

@@ -27,6 +27,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.ddl.table.ForeignKeys;
 import io.quorate.sql.ddl.type.DomainValues;
+import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +65,7 @@ public final class Recomputation {
     public static void run(Staleness staleness, DdlSession session) {
         lock(staleness, session)
                 .forEach((oid, outdated) ->
-                        new Recomputation(oid, staleness, session).mend(outdated));
+                        new Recomputation(oid, staleness, session).mendInItsPath(outdated));
     }
 
     static Map<Long, List<Outdated>> lock(Staleness staleness, DdlSession session) {
@@ -86,6 +87,31 @@ public final class Recomputation {
         return Restart.of(failure) == null
                 && failure.code() != ErrorCode.LOCK_NOT_AVAILABLE
                 && !FATAL_CLASSES.contains(failure.sqlState().substring(0, 2));
+    }
+
+    /// Adds to `search_path` the schemas that the table's quoted bodies need. The caller's path may
+    /// lack them, as that of a dump does, or lead to other functions of the same names.
+    private void mendInItsPath(List<Outdated> outdated) {
+        List<String> path = new ArrayList<>();
+        Set<String> missing = DependencyClosure.schemasSearchedBy(table(), changes.known());
+        session.searchPath().forEach(missing::remove);
+        if (missing.isEmpty()) {
+            mend(outdated);
+            return;
+        }
+        boolean needsPublic = missing.remove(Schema.PUBLIC);
+        missing.forEach(each -> path.add(Identifiers.quote(each)));
+        path.add(session.setting("search_path"));
+        if (needsPublic) {
+            path.add(Schema.PUBLIC);
+        }
+        session.withSetting(
+                "search_path",
+                String.join(", ", path),
+                () -> {
+                    mend(outdated);
+                    return oid;
+                });
     }
 
     private void mend(List<Outdated> outdated) {
@@ -243,7 +269,8 @@ public final class Recomputation {
                             }
                             IndexRebuilds.recompute(oid, index, session);
                         });
-        if (!isRebuilt) {
+        // A new name elsewhere cannot be why a name leads nowhere. The caller's path is.
+        if (!isRebuilt && !causes.stream().allMatch(staleness::onlyAddsDistantNames)) {
             listAsOutdated(index);
         }
     }

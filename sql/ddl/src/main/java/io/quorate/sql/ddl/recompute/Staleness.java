@@ -187,6 +187,11 @@ public final class Staleness {
         return statement == null || statement.isCertain(outdated.computation());
     }
 
+    /// See [StatementChanges#onlyAddsDistantNames].
+    boolean onlyAddsDistantNames(Outdated outdated) {
+        return statement != null && statement.onlyAddsDistantNames(outdated.computation());
+    }
+
     Occasion occasion() {
         return occasion;
     }

@@ -133,6 +133,13 @@ final class StatementChanges {
                 && !DefinitionFingerprint.liveChanges(computation, before, after, false).isEmpty();
     }
 
+    /// Whether the statement has only added names, in schemas that a computation is not known to search.
+    boolean onlyAddsDistantNames(Computation computation) {
+        return changesOnlyNames
+                && unnamed.isEmpty()
+                && DefinitionFingerprint.liveChanges(computation, before, after, false).isEmpty();
+    }
+
     /// Describes the first change, for notices.
     String cause() {
         return cause;
