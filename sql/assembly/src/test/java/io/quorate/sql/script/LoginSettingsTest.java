@@ -46,6 +46,21 @@ final class LoginSettingsTest {
     }
 
     @Test
+    void aStoredSearchPathKeepsASchemaWhoseCapitalsHaveNoQuotes() {
+        LoneNode node = new LoneNode();
+        OldData.load("search-paths", node.store(), node);
+        QuorateSql upgraded = node.engine();
+        String query = "SELECT current_schemas(false), path()";
+
+        try (Session ann = upgraded.open("ann", QuorateSql.DATABASE, Map.of());
+                Session admin =
+                        upgraded.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
+            assertThat(Statements.answer(ann, query)).contains("{Shop,public}|{Shop}");
+            assertThat(Statements.answer(admin, query)).contains("{public,Shop}|{Shop}");
+        }
+    }
+
+    @Test
     void aRoleCannotEndItsAuditAtStartUp() {
         try (Session admin = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
             Statements.run(admin, "CREATE ROLE ann LOGIN");

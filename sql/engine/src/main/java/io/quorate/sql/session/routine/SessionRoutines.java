@@ -23,6 +23,7 @@ import io.quorate.sql.plpgsql.PlPgSql;
 import io.quorate.sql.routine.Language;
 import io.quorate.sql.routine.SqlLanguage;
 import io.quorate.sql.routine.TypedRoutine;
+import io.quorate.sql.session.setting.SearchPath;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.stored.CommandCode;
@@ -193,6 +194,7 @@ public final class SessionRoutines {
         TypedRoutine declared = TypedRoutine.declared(routine, schema, session.searchPath());
         withSettings(
                 routine.attributes().settings(),
+                schema,
                 () -> {
                     try (BodyRunner runner = host.enter(routine.attributes().volatility())) {
                         languageOf(routine).validate(declared, runner);
@@ -278,7 +280,7 @@ public final class SessionRoutines {
         Trace trace = Trace.current();
         trace.openSpan(env);
         try {
-            Supplier<@Nullable Object> body = () -> withSettings(settings, call);
+            Supplier<@Nullable Object> body = () -> withSettings(settings, schema, call);
             return routine.attributes().isSecurityDefiner() || isDistrusted(routine, schema)
                     ? asOwner(definerOf(routine, schema), body)
                     : commands.<@Nullable Object>run(routine.oid(), schema, body);
@@ -320,16 +322,22 @@ public final class SessionRoutines {
     }
 
     private @Nullable Object withSettings(
-            List<RoutineDescriptor.Setting> settings, Supplier<@Nullable Object> call) {
+            List<RoutineDescriptor.Setting> settings,
+            Schema schema,
+            Supplier<@Nullable Object> call) {
         if (settings.isEmpty()) {
             return call.get();
         }
         RoutineDescriptor.Setting first = settings.getFirst();
         Supplier<@Nullable Object> rest =
-                () -> withSettings(settings.subList(1, settings.size()), call);
+                () -> withSettings(settings.subList(1, settings.size()), schema, call);
+        String value =
+                first.name().equals(SearchPath.SETTING)
+                        ? SearchPath.ofStored(first.value(), schema)
+                        : first.value();
         return SessionRoles.isRoleSetting(first.name())
-                ? session.roles().during(first.name(), first.value(), rest)
-                : session.settings().during(first.name(), first.value(), rest);
+                ? session.roles().during(first.name(), value, rest)
+                : session.settings().during(first.name(), value, rest);
     }
 
     private static Iterator<@Nullable Object> valuesOf(Iterator<@Nullable Object[]> rows) {

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.internal.ClusterDefaults;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -83,7 +84,7 @@ public final class StoredSettings {
         Catalog now = catalog.get();
         if (now.version() != followedVersion) {
             followedVersion = now.version();
-            Map<String, String> defaults = defaults(ClusterDefaults.SYSTEM, now);
+            Map<String, String> defaults = withPath(defaults(ClusterDefaults.SYSTEM, now), now);
             if (!defaults.equals(followed)) {
                 followed = defaults;
                 settings.replaceSystemDefaults(defaults);
@@ -139,7 +140,16 @@ public final class StoredSettings {
         levels.put(SettingSource.DATABASE, ofDatabase(now));
         levels.put(SettingSource.ROLE, role.settingsIn(0));
         levels.put(SettingSource.ROLE_IN_DATABASE, role.settingsIn(database));
+        levels.replaceAll((_, level) -> withPath(level, now));
         return levels;
+    }
+
+    /// Returns a level with the value that its stored `search_path` stands for.
+    private Map<String, String> withPath(Map<String, String> level, Catalog now) {
+        Map<String, String> values = new LinkedHashMap<>(level);
+        values.computeIfPresent(
+                SearchPath.SETTING, (_, path) -> SearchPath.ofStored(path, now.schema(database)));
+        return values;
     }
 
     private Map<String, String> ofDatabase(Catalog now) {

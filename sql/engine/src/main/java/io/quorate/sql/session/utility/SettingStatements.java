@@ -17,6 +17,7 @@ import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.setting.LogSettings;
+import io.quorate.sql.session.setting.SearchPath;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
@@ -111,7 +112,10 @@ final class SettingStatements {
             session.roles().checkClause(settings.displayName(name), value);
             changed.put(settings.displayName(name), value);
         } else if (value != null) {
-            changed.put(settings.displayName(name), settings.checkDefault(name, value));
+            // FROM CURRENT may give a path that set_config() has left as it was written.
+            String stored =
+                    name.equalsIgnoreCase(SearchPath.SETTING) ? SearchPath.toStored(value) : value;
+            changed.put(settings.displayName(name), settings.checkDefault(name, stored));
         } else if (name.equals("all")) {
             changed.keySet().removeIf(settings::mayReset);
         } else if (!name.equalsIgnoreCase(LogSettings.STATEMENT)) {

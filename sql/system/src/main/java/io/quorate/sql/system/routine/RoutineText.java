@@ -17,9 +17,9 @@ import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.CaseMapping;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +94,7 @@ public record RoutineText(RoutineDescriptor routine, Definitions definitions) {
                 .map(name ->
                         literal(
                                 name.group(1) == null
-                                        ? name.group().toLowerCase(Locale.ROOT)
+                                        ? CaseMapping.asciiLower(name.group())
                                         : name.group(1).replace("\"\"", "\"")))
                 .reduce((left, right) -> left + ", " + right)
                 .orElse("''");
