@@ -1,7 +1,6 @@
 package io.quorate.sql.textsearch;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.type.ResourceLines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -14,20 +13,58 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.tartarus.snowball.SnowballStemmer;
 
-/// The stop words of each language: Lucene's lists, adjusted where PostgreSQL has an earlier edition of the same list. Its
-/// lists for Nepali and Turkish have another origin, and lie beside this class.
+/// The stop words of each language: Lucene's lists, adjusted where PostgreSQL's differ.
 final class StopWords {
     private static final Map<Language, Set<String>> BY_LANGUAGE =
             Arrays.stream(Language.values())
                     .collect(Collectors.toUnmodifiableMap(each -> each, StopWords::load));
 
+    /// The further corrections of databases with exact locales. Older databases have stored vectors
+    /// that were computed without them.
     private static final Map<Language, Set<String>> OF_POSTGRES =
             Map.of(
                     Language.NEPALI,
-                            Set.copyOf(ResourceLines.of(StopWords.class, "nepali-stop-words.txt")),
+                    adjusted(
+                            load(Language.NEPALI),
+                            """
+                            अन्यत्र अरुलाई आजको आफूलाई उनको उनले उहालाई कम कसैले कहाँबाट कहिलेकाहीं
+                            गए गरि गरी गरेका गरेको गरेर गरौं गर्छ गर्छु गर्दै गर्न गर्नु गर्नुपर्छ
+                            गर्ने गैर जसको जसबाट जसमा जसलाई जसले जस्तै तपाईको तिनिहरुलाई तिनीहरुको
+                            तिनीहरू बीचमा भएको भन भने भन्छन् भन्छु भन्दा भन्नुभयो भन्ने मलाई यसको
+                            यसपछि यसबाहेक यहाँसम्म सबैलाई से हुन हुने हुन् हो
+                            """,
+                            """
+                            अगाडि अरू अर्का अर्की अर्ब अलिकति असार आइतवार आज आठ आश्विन उन उही एकै
+                            कति कत्रा कत्री कत्रो करोड कस कस्ता कस्ती कस्तो कहिल्यै कहीं कार्तिक कुन
+                            केहि खर्ब चाँडै चैत चौथो छौँ जति जत्रा जत्री जत्रो जस जस्ता जस्ती जेठ
+                            जोसुकै तपाईं तापनि तिन त्यसकारण त्यसपछि त्यसमा त्यसैले थिएनन् थोरै दस
+                            देख देख्न दोश्रो पर्सी पौष प्रत्येक प्रथम फागुन फेरि बन्द बन्न बाटो
+                            बिहिवार बुधवार भदौ भोलि भोली मंसिर मङ्गलवार महिना माघ यत्ति यत्रा यत्री
+                            यत्रो यस्ता यस्ती यिन यिनी लाख वरिपरि वर्ष वाहेक विरुद्ध विशेष वैशाख
+                            शनिवार शुक्रवार सँग सँगै सधैं सय साउन सुन्ना सोध्न सोमवार हजार हप्ता
+                            हामी हाम्रो हिजो होला होस्
+                            """),
                     Language.TURKISH,
-                            Set.copyOf(
-                                    ResourceLines.of(StopWords.class, "turkish-stop-words.txt")));
+                    adjusted(
+                            load(Language.TURKISH),
+                            """
+                            altmış altı ancak arada ayrıca bana ben benden beni benim beri beş bile
+                            bin bir birkez birçok birşeyi bizden bize bizi bizim buna bunda bundan
+                            bunlar bunları bunların bunu bunun burada böyle böylece dahi değil diğer
+                            doksan dokuz dolayı dolayısıyla dört edecek eden ederek edilecek
+                            ediliyor edilmesi ediyor elli etmesi etti ettiği ettiğini göre halen
+                            hangi hatta henüz herhangi herkesin hiçbir iki ilgili itibaren
+                            itibariyle işte kadar karşın katrilyon kendi kendilerine kendini kendisi
+                            kendisine kendisini kimden kime kimi kimse kırk milyar milyon nedenle
+                            olan olarak oldu olduklarını olduğu olduğunu olmadı olmadığı olmak
+                            olması olmayan olmaz olsa olsun olup olur olursa oluyor on ona ondan
+                            onlar onlardan onları onların onu onun otuz oysa pek rağmen sadece sekiz
+                            seksen sen senden seni senin sizden sizi sizin tarafından trilyon var
+                            vardı yapacak yapmak yaptı yaptıkları yaptığı yaptığını yapılan
+                            yapılması yapıyor yedi yerine yetmiş yine yirmi yoksa yüz zaten öyle
+                            üzere üç şeyden şeyi şeyler şuna şunda şundan şunları şunu şöyle
+                            """,
+                            "az"));
 
     private StopWords() {}
 
