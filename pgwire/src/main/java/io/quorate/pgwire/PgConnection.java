@@ -223,7 +223,7 @@ final class PgConnection implements Client {
         reply.setEncoding(session.clientEncoding());
         cancelKeys.register(session, this);
         try {
-            Map<String, String> reported = greet(startup, session);
+            Map<String, String> reported = greet(session);
             serve(session, reported);
         } finally {
             cancelKeys.remove(session);
@@ -306,7 +306,7 @@ final class PgConnection implements Client {
         return engine.open(login.user(), login.database(), settings, this);
     }
 
-    private Map<String, String> greet(FrontendMessage.Startup startup, Session session) {
+    private Map<String, String> greet(Session session) {
         reply.authenticationOk();
         session.takeNotices().forEach(reply::notice);
         Map<String, String> reported = new TreeMap<>(session.reportedSettings());

@@ -52,13 +52,6 @@ public record OlderLocales(Rules database, Map<String, Rules> collations) {
             WHERE nspname <> 'pg_catalog' AND collprovider = 'c' AND upper(collctype) NOT IN ('C', 'POSIX')
             """;
 
-    /// Only the C library's classes have `€` as punctuation and the no-break space as no space.
-    private static final String RULES_OF_COLLATION =
-            """
-            SELECT CASE WHEN '€' COLLATE %1$s !~ '[[:punct:]]' THEN 'OLDER' WHEN chr(160) COLLATE %1$s !~ '[[:space:]]' THEN 'CURRENT'
-                WHEN lower('É' COLLATE "C") = 'É' THEN 'BUILTIN' ELSE 'OLDER' END
-            """;
-
     /// Finds none in PostgreSQL.
     public static OlderLocales of(SqlClient side) throws SQLException {
         if (!side.isQuorate()) {
@@ -66,7 +59,7 @@ public record OlderLocales(Rules database, Map<String, Rules> collations) {
         }
         Map<String, Rules> collations = new TreeMap<>();
         for (String name : side.column(LIBC_COLLATIONS)) {
-            collations.put(name, Rules.valueOf(side.value(RULES_OF_COLLATION.formatted(name))));
+            collations.put(name, Rules.valueOf(side.value(rulesQuery(name))));
         }
         return new OlderLocales(Rules.valueOf(side.value(RULES_OF_DATABASE)), collations);
     }
@@ -139,5 +132,15 @@ public record OlderLocales(Rules database, Map<String, Rules> collations) {
                 .filter(name -> rulesOf(name) != other.rulesOf(name))
                 .forEach(name -> differences.add("collation " + name));
         return differences;
+    }
+
+    /// Returns the query for the rules of a collation, whose name is quoted.
+    /// Only the C library's classes have `€` as punctuation and the no-break space as no space.
+    private static String rulesQuery(String collation) {
+        return """
+        SELECT CASE WHEN '€' COLLATE %1$s !~ '[[:punct:]]' THEN 'OLDER' WHEN chr(160) COLLATE %1$s !~ '[[:space:]]' THEN 'CURRENT'
+            WHEN lower('É' COLLATE "C") = 'É' THEN 'BUILTIN' ELSE 'OLDER' END
+        """
+                .formatted(collation);
     }
 }
