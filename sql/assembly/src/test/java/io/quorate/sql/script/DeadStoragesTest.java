@@ -12,6 +12,7 @@ import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -85,8 +86,9 @@ class DeadStoragesTest {
 
     @Test
     void aDroppedDatabaseLeavesOnlyDeadRows() {
-        run("CREATE DATABASE other");
         run("CREATE TABLE kept AS SELECT 1 AS x");
+        List<ByteSlice> before = keysOfDatabases();
+        run("CREATE DATABASE other");
         try (Session other = engine.open(QuorateSql.SUPERUSER, "other", Map.of())) {
             Statements.run(
                     other,
@@ -99,6 +101,12 @@ class DeadStoragesTest {
         run("DROP DATABASE other");
         look();
         assertThat(look()).as("rows and index").hasSize(2);
+        assertThat(keysOfDatabases()).isEqualTo(before);
+    }
+
+    /// Lists the keys of the databases' descriptors and counters.
+    private List<ByteSlice> keysOfDatabases() {
+        List<ByteSlice> keys = new ArrayList<>();
         Transaction reader =
                 node.store()
                         .begin(
@@ -111,10 +119,13 @@ class DeadStoragesTest {
         for (String prefix : List.of("ma", "mb", "mq")) {
             try (Transaction.RowCursor rows =
                     reader.scan(KeyRange.prefix(ByteSlice.utf8(prefix)), false, 0)) {
-                assertThat(rows.next()).as("descriptors and counters under %s", prefix).isNull();
+                for (var row = rows.next(); row != null; row = rows.next()) {
+                    keys.add(row.key());
+                }
             }
         }
         reader.rollback();
+        return keys;
     }
 
     @Test

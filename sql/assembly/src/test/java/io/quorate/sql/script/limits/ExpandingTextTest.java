@@ -22,7 +22,7 @@ class ExpandingTextTest {
                 "SELECT repeat(chr(65018), 100000) < 'a' COLLATE \"en-x-icu\"",
                 "CREATE COLLATION long (provider = icu, locale = 'und', rules = '&abcdefghijklmnopqrst = z'); SELECT repeat('z', 200000) < 'a' COLLATE long",
                 "SELECT length(normalize(repeat(chr(65018), 200000), NFKD))",
-                "SELECT length(upper(repeat(chr(912), 2000000)))",
+                "SELECT length(upper(repeat(chr(912), 2000000) COLLATE pg_unicode_fast))",
                 "DO $$ BEGIN EXECUTE format('CREATE ROLE r PASSWORD %L', repeat(chr(65018), 200000)); END $$"
             })
     void anExpansionBeyondTheLimitIsRefused(String sql) {

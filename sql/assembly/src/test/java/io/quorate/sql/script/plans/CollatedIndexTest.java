@@ -166,7 +166,11 @@ final class CollatedIndexTest {
 
     @Test
     void columnsThatRecordedNoCollationMatchC() {
-        Statements.run(session, "DROP TABLE t");
+        Statements.run(
+                session,
+                "CREATE DATABASE old TEMPLATE template0 LOCALE 'C' COLLATION_VERSION 'quorate 7'");
+        session.close();
+        session = node.engine().open(QuorateSql.SUPERUSER, "old", Map.of());
         Statements.run(
                 session,
                 """
