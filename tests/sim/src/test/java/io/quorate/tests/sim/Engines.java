@@ -26,13 +26,14 @@ public final class Engines {
     private final Map<NodeId, QuorateSql> engines = new TreeMap<>();
 
     private final Map<NodeId, Graveyard> graveyards = new TreeMap<>();
-    private final GarbageConfig garbage;
+    private final @Nullable GarbageConfig garbage;
 
     public Engines() {
         this(COLLECTED_SOON);
     }
 
-    public Engines(GarbageConfig garbage) {
+    /// @param garbage null for engines that start no garbage collector
+    public Engines(@Nullable GarbageConfig garbage) {
         this.garbage = garbage;
     }
 
@@ -50,7 +51,9 @@ public final class Engines {
         engine.start();
         Graveyard graveyard = engine.graveyard();
         graveyards.put(node.id(), graveyard);
-        node.transactions().collectGarbage(node.tso().meta()::currentNodes, garbage, graveyard);
+        if (garbage != null) {
+            node.transactions().collectGarbage(node.tso().meta()::currentNodes, garbage, graveyard);
+        }
         engines.put(node.id(), engine);
     }
 

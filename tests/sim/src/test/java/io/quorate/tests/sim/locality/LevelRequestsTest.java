@@ -86,7 +86,7 @@ class LevelRequestsTest {
     @Test
     void parentsWithManyChildren() {
         SoftAssertions softly = new SoftAssertions();
-        try (Shop shop = Shop.empty(Placement.NEAR)) {
+        try (Shop shop = Shop.withoutCollector(Placement.NEAR)) {
             shop.ask("CREATE TABLE parent (id int PRIMARY KEY)");
             shop.ask("INSERT INTO parent SELECT generate_series(1, 50)");
             for (String key : List.of("PRIMARY KEY (up, id)", "UNIQUE (up, id)")) {
@@ -108,7 +108,7 @@ class LevelRequestsTest {
 
     @Test
     void childrenWithAnExpressionIndex() {
-        try (Shop shop = Shop.empty(Placement.NEAR)) {
+        try (Shop shop = Shop.withoutCollector(Placement.NEAR)) {
             create(shop, COMPUTED + CASCADE, Placement.NEAR);
             shop.ask("UPDATE tree SET up = 1 WHERE id > 1");
 
@@ -123,7 +123,7 @@ class LevelRequestsTest {
     private static void requireBudgets(
             Placement placement, List<Change> changes, long changeBudget, long queryBudget) {
         SoftAssertions softly = new SoftAssertions();
-        try (Shop shop = Shop.empty(placement)) {
+        try (Shop shop = Shop.withoutCollector(placement)) {
             create(shop, INDEXED, placement);
             for (String query : QUERIES) {
                 long before = shop.regionRequests();

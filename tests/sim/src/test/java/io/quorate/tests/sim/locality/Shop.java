@@ -54,6 +54,8 @@ final class Shop implements AutoCloseable {
             ANALYZE
             """;
 
+    private static final String EMPTY_SCHEMA = "CREATE TABLE orders (id int)";
+
     enum Placement {
         /// The client's node leads the one region and the oracle.
         NEAR,
@@ -68,23 +70,34 @@ final class Shop implements AutoCloseable {
     record Cost(long counted, double timed) {}
 
     private final SimWorld world = new SimWorld(1);
-    private final Engines engines = new Engines();
-    private final Cluster cluster = new Cluster(world, engines::start);
+    private final Engines engines;
+    private final Cluster cluster;
     private final Connection owner;
     private Connection client;
 
     private record Connection(Env env, SqlConversation sql) {}
 
     Shop(Placement placement) {
-        this(placement, SCHEMA, TABLES);
+        this(placement, SCHEMA, TABLES, true);
     }
 
     /// One whose tables are yet to be made.
     static Shop empty(Placement placement) {
-        return new Shop(placement, "CREATE TABLE orders (id int)", List.of());
+        return new Shop(placement, EMPTY_SCHEMA, List.of(), true);
     }
 
-    private Shop(Placement placement, String schema, List<String> tables) {
+    /// Returns an empty shop without garbage collection, for tests of [#regionRequests]. A round of
+    /// collection reads the regions of all tables, and those reads would be counted too.
+    static Shop withoutCollector(Placement placement) {
+        return new Shop(placement, EMPTY_SCHEMA, List.of(), false);
+    }
+
+    private Shop(Placement placement, String schema, List<String> tables, boolean collects) {
+        engines = collects ? new Engines() : new Engines(null);
+        cluster = new Cluster(world, engines::start);
+        if (!collects) {
+            cluster.collectNoGarbage();
+        }
         long oneWay = ROUND_TRIP_NANOS / 2;
         world.network().quality(new LinkQuality(oneWay, oneWay, 0, 0, 0, 0));
         Cluster.NODES.forEach(node -> world.machine(node).diskSpeed(new DiskSpeed(0, 0, 0)));
