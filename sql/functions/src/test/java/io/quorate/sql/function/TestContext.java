@@ -20,6 +20,8 @@ final class TestContext implements CallContext, CatalogLookup {
     private final Map<String, String> settings =
             new TreeMap<>(
                     Map.of(
+                            "client_encoding",
+                            "UTF8",
                             "search_path",
                             "public",
                             "default_text_search_config",
