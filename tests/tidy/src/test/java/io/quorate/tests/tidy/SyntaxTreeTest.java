@@ -35,9 +35,6 @@ class SyntaxTreeTest {
     /// The fields that nothing needs to read, and why. A type's name stands for all of its fields.
     private static final Map<String, String> UNREAD =
             Map.ofEntries(
-                    entry(
-                            "AlterAction.SetLogged#logged",
-                            "every table is logged, and a notice says so"),
                     entry("AlterAction.Unsupported", REFUSED),
                     entry("Condition.IsDocument", REFUSED),
                     entry(
