@@ -76,7 +76,8 @@ final class BackgroundUpgradeTest {
     void cancelJobStopsAConversionForAWhile() {
         Connection client = upgraded(TABLE);
         client.run(SLOW_INDEX + "; UPDATE pace SET seconds = 5");
-        String conversions = " FROM quorate_internal.jobs WHERE kind = 'conversion'";
+        String conversions =
+                " FROM quorate_internal.jobs WHERE kind = 'conversion' AND description LIKE 'partitions%'";
         await(() -> !client.query(CONVERTERS).isEmpty());
         client.run("CANCEL JOB " + client.query("SELECT id" + conversions));
         scenario.world.runFor(Duration.ofSeconds(30));
