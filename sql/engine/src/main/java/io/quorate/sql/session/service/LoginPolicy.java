@@ -61,7 +61,7 @@ public final class LoginPolicy {
         Catalog catalog = schemas.catalog();
         HostRules rules = rulesOf(catalog);
         if (rules.rules().isEmpty()) {
-            // Whoever stored such a text meant to restrict logins. Only its repair is admitted.
+            // A value without rules admits only the first superuser, over loopback, to correct it.
             if (!rules.text().isBlank()
                     && !(attempt.origin().isLoopback()
                             && attempt.user().equals(RoleDirectory.SUPERUSER_NAME))) {
