@@ -8,6 +8,7 @@ import io.quorate.common.metrics.Metrics;
 import io.quorate.sim.SimDisk;
 import io.quorate.sim.SimRandom;
 import io.quorate.sql.exec.postings.PostingScan;
+import io.quorate.sql.exec.scan.PostingWorkspace;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.exec.spill.Workspace;
@@ -53,7 +54,11 @@ final class PostingScanTest {
             TermSearch search = new TermSearch(query, i % 4 != 0);
             try (Workspace workspace = new Workspace(memory, files, 16 << 20)) {
                 try (PostingScan scan =
-                        new PostingScan(search, transaction, workspace, random.nextInt(2))) {
+                        new PostingScan(
+                                search,
+                                transaction,
+                                new PostingWorkspace(workspace),
+                                random.nextInt(2))) {
                     for (ByteSlice row = scan.next(); row != null; row = scan.next()) {
                         if (scan.isExact() || query.matches(rows.get(row))) {
                             found.add(row);

@@ -42,21 +42,6 @@ public record ColocationGroup(String name, long root, List<Member> members, Colo
         return keys.members().indexOf(new KeySpan(range.start(), range.end()));
     }
 
-    /// The members that the session's role may place. It is told of the others.
-    List<Member> ownedMembers(DdlSession session) {
-        List<Member> owned =
-                members.stream()
-                        .filter(member -> session.principal().owns(Securable.of(member.table())))
-                        .toList();
-        if (owned.size() < members.size()) {
-            session.notice(
-                    "01000",
-                    "skipping %d of the %d members of co-location group \"%s\", which belong to other roles"
-                            .formatted(members.size() - owned.size(), members.size(), name));
-        }
-        return owned;
-    }
-
     /// A value of [#keys] for people.
     String textOf(ByteSlice value, SessionFormat format) {
         SqlType type = ColocatedKeys.commonType(members.getFirst().firstType());

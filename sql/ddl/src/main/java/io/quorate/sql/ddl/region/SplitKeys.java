@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.region;
 
+import io.quorate.sql.access.Securable;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -67,7 +68,7 @@ final class SplitKeys {
     /// A member is also cut at its end if other keys follow. Where a member follows, that one's start is the border.
     private void cutMembers(GroupCuts cut, NavigableSet<ByteSlice> indexStarts) {
         ColocationGroup group = cut.group();
-        List<Member> owned = group.ownedMembers(session);
+        List<Member> owned = ownedMembers(group, session);
         for (Member member : owned) {
             keys.add(member.range().start());
         }
@@ -83,5 +84,21 @@ final class SplitKeys {
                 keys.add(end);
             }
         }
+    }
+
+    /// Returns the members that the session's role may place, and raises a notice about the others.
+    static List<Member> ownedMembers(ColocationGroup group, DdlSession session) {
+List<Member> members = group.members();
+        List<Member> owned =
+                members.stream()
+                        .filter(member -> session.principal().owns(Securable.of(member.table())))
+                        .toList();
+        if (owned.size() < members.size()) {
+            session.notice(
+                    "01000",
+                    "skipping %d of the %d members of co-location group \"%s\", which belong to other roles"
+                            .formatted(members.size() - owned.size(), members.size(), group.name()));
+        }
+        return owned;
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.sql.exec.postings;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.sql.exec.spill.Account;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,13 +10,13 @@ abstract sealed class PostingList implements Postings permits TermPostings, Rang
     /// What a reference takes besides the bytes of its key.
     static final int ENTRY_BYTES = 64;
 
-    private final Account memory;
+    private final PostingMemory memory;
     private List<ByteSlice> page = List.of();
     private int position;
     private long pageBytes;
     private @Nullable ByteSlice reach = ByteSlice.EMPTY;
 
-    PostingList(Account memory) {
+    PostingList(PostingMemory memory) {
         this.memory = memory;
     }
 

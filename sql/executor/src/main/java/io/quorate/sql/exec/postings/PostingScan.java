@@ -5,8 +5,6 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.sql.exec.spill.Account;
-import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
 import io.quorate.txn.internal.RowCursors;
@@ -45,8 +43,7 @@ public final class PostingScan implements AutoCloseable {
     private static final long LIST_BYTES = 256;
 
     private final StatementAccess statement;
-    private final Workspace workspace;
-    private final Account memory;
+    private final PostingMemory memory;
     private final List<PostingList> lists = new ArrayList<>();
     private final List<RangePostings> ranges = new ArrayList<>();
     private final Postings root;
@@ -63,13 +60,12 @@ public final class PostingScan implements AutoCloseable {
 
     private Iterator<ByteSlice> window = Collections.emptyIterator();
 
-    /// @param search of [TermSearches], and neither for all rows nor for none
+    /// @param search over index keys, and neither for all rows nor for none
     /// @param expectedRows how many will be asked for; 0 if unknown
     public PostingScan(
-            TermSearch search, StatementAccess statement, Workspace workspace, int expectedRows) {
+            TermSearch search, StatementAccess statement, PostingMemory memory, int expectedRows) {
         this.statement = statement;
-        this.workspace = workspace;
-        this.memory = workspace.fixed();
+        this.memory = memory;
         this.isExact = search.isExact();
         this.pageRows =
                 expectedRows == 0
@@ -89,9 +85,7 @@ public final class PostingScan implements AutoCloseable {
             case TermQuery.Range range -> {
                 memory.take(2 * (LIST_BYTES + range.from().length()));
                 KeyRange entries = new KeyRange(range.from(), range.to());
-                ranges.add(
-                        new RangePostings(
-                                entries, statement, workspace, memory, () -> pageRowsMax));
+                ranges.add(new RangePostings(entries, statement, memory, () -> pageRowsMax));
                 lists.add(ranges.getLast());
                 yield lists.getLast();
             }
@@ -166,7 +160,7 @@ public final class PostingScan implements AutoCloseable {
                                 + (list instanceof TermPostings term ? term.prefixBytes() : 0);
             }
         }
-        long bytes = Math.min(PAGES_BYTES_MAX, workspace.quotaBytes() / 4);
+        long bytes = Math.min(PAGES_BYTES_MAX, memory.quotaBytes() / 4);
         pageRowsMax = Math.clamp(bytes / rowBytes, PAGE_ROWS_MIN, PAGE_ROWS_MAX);
     }
 
@@ -204,7 +198,6 @@ public final class PostingScan implements AutoCloseable {
 
     @Override
     public void close() {
-        ranges.forEach(RangePostings::close);
         memory.close();
     }
 }

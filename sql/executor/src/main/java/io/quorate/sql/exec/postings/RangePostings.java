@@ -5,57 +5,46 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.sql.algebra.SortKey;
-import io.quorate.sql.exec.runtime.RowOrder;
-import io.quorate.sql.exec.spill.Account;
-import io.quorate.sql.exec.spill.RowSource;
-import io.quorate.sql.exec.spill.Sorter;
-import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.row.TermKeys;
-import io.quorate.sql.type.SqlType;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// The entries of a range of terms. They are stored by term, so all must be loaded and sorted before the first row is
 /// known. Spills beyond `work_mem`.
-final class RangePostings extends PostingList implements AutoCloseable {
+final class RangePostings extends PostingList {
     private final StatementAccess statement;
     private final IntSupplier pageRowsMax;
-    private final Sorter sorter;
+    private final PostingMemory.Sort sorter;
     private KeyRange unloaded;
-    private @Nullable RowSource sorted;
+    private boolean isSorted;
 
     RangePostings(
             KeyRange entries,
             StatementAccess statement,
-            Workspace workspace,
-            Account memory,
+            PostingMemory memory,
             IntSupplier pageRowsMax) {
         super(memory);
         this.unloaded = entries;
         this.statement = statement;
         this.pageRowsMax = pageRowsMax;
-        this.sorter =
-                new Sorter(
-                        workspace,
-                        new RowOrder(List.of(new SortKey(0, SqlType.BYTEA, false, false))));
+        this.sorter = memory.newSort();
     }
 
-    /// Loads up to so many more entries.
+    /// Loads up to this many more entries.
     void load(int entries) {
-        for (int left = entries; left > 0 && sorted == null; ) {
+        for (int left = entries; left > 0 && !isSorted; ) {
             int rows = Math.min(left, pageRowsMax.getAsInt());
             List<KeyValue> page = PostingScan.front(statement, unloaded, rows);
             for (KeyValue entry : page) {
                 // A copy does not keep the entry's page alive.
                 byte[] reference = TermKeys.referenceOf(entry.key()).toByteArray();
-                sorter.add(new Object[] {ByteSlice.wrap(reference)});
+                sorter.add(ByteSlice.wrap(reference));
             }
             if (page.size() < rows) {
-                sorted = sorter.sorted();
+                sorter.finish();
+                isSorted = true;
             } else {
                 unloaded = new KeyRange(page.getLast().key().successor(), unloaded.end());
             }
@@ -65,22 +54,20 @@ final class RangePostings extends PostingList implements AutoCloseable {
 
     @Override
     public boolean isReady() {
-        return sorted != null;
+        return isSorted;
     }
 
     @Override
     void read(int rows) {
-        RowSource source = Check.present(sorted, "a range is loaded before it is read");
         ByteSlice first = Check.present(reach(), "a list that has ended is not read");
         List<ByteSlice> references = new ArrayList<>();
         while (references.size() < rows) {
             Cancellation.step();
-            @Nullable Object[] row = source.next();
-            if (row == null) {
+            ByteSlice reference = sorter.next();
+            if (reference == null) {
                 break;
             }
-            if (row[0] instanceof ByteSlice reference
-                    && reference.compareTo(first) >= 0
+            if (reference.compareTo(first) >= 0
                     && (references.isEmpty() || !reference.equals(references.getLast()))) {
                 references.add(reference);
             }
@@ -98,10 +85,5 @@ final class RangePostings extends PostingList implements AutoCloseable {
             next = retainInMemory(candidates, next, retained);
         }
         return retained;
-    }
-
-    @Override
-    public void close() {
-        sorter.close();
     }
 }

@@ -5,7 +5,6 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.sql.exec.spill.Account;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +22,10 @@ final class TermPostings extends PostingList {
     private final IntSupplier pageRowsMax;
 
     TermPostings(
-            ByteSlice prefix, StatementAccess statement, Account memory, IntSupplier pageRowsMax) {
+            ByteSlice prefix,
+            StatementAccess statement,
+            PostingMemory memory,
+            IntSupplier pageRowsMax) {
         super(memory);
         this.prefix = prefix;
         this.statement = statement;

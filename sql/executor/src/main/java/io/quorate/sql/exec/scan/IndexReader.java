@@ -6,7 +6,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.postings.PostingScan;
-import io.quorate.sql.exec.postings.TermSearches;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.inverted.TermQuery;
@@ -142,7 +141,12 @@ public final class IndexReader {
         }
         if (!(search.query() instanceof TermQuery.None)) {
 
-            postings = new PostingScan(search, statement, frame.run().workspace(), expectedRows);
+            postings =
+                    new PostingScan(
+                            search,
+                            statement,
+                            new PostingWorkspace(frame.run().workspace()),
+                            expectedRows);
         }
         if (access.kind() == IndexAccess.Kind.UNION) {
             union = new IndexUnion(rows, access, this::nextPosting, frame, row);

@@ -1,4 +1,4 @@
-package io.quorate.sql.exec.postings;
+package io.quorate.sql.exec.scan;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.StatementMemory;
