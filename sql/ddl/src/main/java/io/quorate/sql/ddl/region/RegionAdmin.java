@@ -234,7 +234,10 @@ public final class RegionAdmin {
                 liveNodes(placement(session).ruleOf(group.members().getFirst().table()));
         List<Move> moves = new ArrayList<>();
         for (RegionDescriptor region :
-                regionsOf(SplitKeys.ownedMembers(group, session).stream().map(Member::range).toList())) {
+                regionsOf(
+                        SplitKeys.ownedMembers(group, session).stream()
+                                .map(Member::range)
+                                .toList())) {
             int slice = slices.partsOf(region.range()).getFirst().firstSlice();
             moves.add(new Move(region, nodes.get(slice % nodes.size())));
         }

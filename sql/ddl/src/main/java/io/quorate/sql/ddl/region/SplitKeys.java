@@ -1,8 +1,8 @@
 package io.quorate.sql.ddl.region;
 
-import io.quorate.sql.access.Securable;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.region.ColocationGroup.Member;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -88,7 +88,7 @@ final class SplitKeys {
 
     /// Returns the members that the session's role may place, and raises a notice about the others.
     static List<Member> ownedMembers(ColocationGroup group, DdlSession session) {
-List<Member> members = group.members();
+        List<Member> members = group.members();
         List<Member> owned =
                 members.stream()
                         .filter(member -> session.principal().owns(Securable.of(member.table())))
@@ -97,7 +97,8 @@ List<Member> members = group.members();
             session.notice(
                     "01000",
                     "skipping %d of the %d members of co-location group \"%s\", which belong to other roles"
-                            .formatted(members.size() - owned.size(), members.size(), group.name()));
+                            .formatted(
+                                    members.size() - owned.size(), members.size(), group.name()));
         }
         return owned;
     }
