@@ -6,8 +6,8 @@ import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.buffer.LockLog;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.leaf.Delta;
 import io.quorate.txn.leaf.Seed;
 import io.quorate.txn.lock.LockTable;
@@ -87,7 +87,7 @@ final class LeafTransaction implements LeafTransactions.Leaf {
     }
 
     @Override
-    public InternalTransaction transaction() {
+    public Transaction transaction() {
         return transaction;
     }
 

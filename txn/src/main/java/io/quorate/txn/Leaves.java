@@ -12,14 +12,14 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.TransactionManager.Outcome;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.collect.RunningTransactions;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager.Outcome;
 import io.quorate.txn.leaf.ReceiptSlots;
 import io.quorate.txn.leaf.Seed;
 import java.util.List;
@@ -51,7 +51,7 @@ final class Leaves implements LeafTransactions {
     }
 
     @Override
-    public Fork fork(InternalTransaction root, List<KeyRange> ranges, boolean hasSiblings) {
+    public Fork fork(Transaction root, List<KeyRange> ranges, boolean hasSiblings) {
         return new RootFork(
                 services,
                 (PercolatorTransaction) root,
@@ -61,7 +61,7 @@ final class Leaves implements LeafTransactions {
     }
 
     @Override
-    public Fork forkComplete(InternalTransaction root) {
+    public Fork forkComplete(Transaction root) {
         return new RootFork(
                 services,
                 (PercolatorTransaction) root,
@@ -71,12 +71,12 @@ final class Leaves implements LeafTransactions {
     }
 
     @Override
-    public long completeSeedBytes(InternalTransaction root) {
+    public long completeSeedBytes(Transaction root) {
         return root.requestBytes() + ((PercolatorTransaction) root).parts().buffer().lockBytes();
     }
 
     @Override
-    public boolean hasPrimary(InternalTransaction root) {
+    public boolean hasPrimary(Transaction root) {
         return root.isOptimistic()
                 || ((PercolatorTransaction) root).parts().locks().primary() != null;
     }

@@ -9,16 +9,16 @@ import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
-import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.Transaction.Program;
-import io.quorate.txn.api.Transaction.ProgramCursor;
-import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.internal.ConstraintAccess;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.InternalTransaction.Nesting;
 import io.quorate.txn.internal.ScanOptions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.LockedRow;
+import io.quorate.txn.internal.Transaction.Nesting;
+import io.quorate.txn.internal.Transaction.Program;
+import io.quorate.txn.internal.Transaction.ProgramCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import io.quorate.txn.internal.TxnStatement;
 import io.quorate.txn.lock.Conflicts;
 import java.util.BitSet;
@@ -366,7 +366,7 @@ final class PercolatorStatement implements TxnStatement {
     // Its parts.
 
     @Override
-    public InternalTransaction transaction() {
+    public Transaction transaction() {
         return transaction;
     }
 

@@ -15,10 +15,10 @@ import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.SpillFile;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.InternalTransaction.Nesting;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import io.quorate.txn.internal.ReferenceTable;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.Nesting;
 import io.quorate.txn.lock.LockedValues;
 import io.quorate.txn.read.ReadSet;
 import io.quorate.txn.reference.ReferenceAccess;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A transaction as its session uses it. It keeps what outlasts a statement ([TransactionParts]) and the savepoints. A
 /// [PercolatorStatement] reads, locks and writes, and [TransactionEnd] commits.
-final class PercolatorTransaction implements InternalTransaction {
+final class PercolatorTransaction implements Transaction {
     private static final TransactionOptions READ_ONLY =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, true, true, 0);
 

@@ -7,14 +7,15 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.Transaction.Program;
-import io.quorate.txn.api.Transaction.ProgramCursor;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.StatementAccess;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.LockedRow;
+import io.quorate.txn.internal.Transaction.Program;
+import io.quorate.txn.internal.Transaction.ProgramCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
+import io.quorate.txn.internal.Transaction.View;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -22,8 +23,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The released [Transaction], for programs. It passes each call to the transaction or to its running statement.
-final class ReleasedTransaction implements InternalTransaction.Wrapper {
+/// The released [OldTransaction], for programs. It passes each call to the transaction or to its running statement.
+final class ReleasedTransaction implements Transaction.Wrapper {
     private final PercolatorTransaction transaction;
 
     ReleasedTransaction(PercolatorTransaction transaction) {
@@ -31,7 +32,7 @@ final class ReleasedTransaction implements InternalTransaction.Wrapper {
     }
 
     @Override
-    public InternalTransaction unwrap() {
+    public Transaction unwrap() {
         return transaction;
     }
 
@@ -61,7 +62,7 @@ final class ReleasedTransaction implements InternalTransaction.Wrapper {
     @Override
     public List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
         List<List<KeyValue>> found =
-                transaction.statement().scan(ranges, rowsMax, SCAN_EACH_BYTES_MAX);
+                transaction.statement().scan(ranges, rowsMax, Transaction.SCAN_EACH_BYTES_MAX);
         return found == null
                 ? Collections.nCopies(ranges.size(), null)
                 : found.stream()
@@ -94,7 +95,7 @@ final class ReleasedTransaction implements InternalTransaction.Wrapper {
 
     /// A parent without locks is in no cycle, and its snapshot must not be drawn early.
     @Override
-    public void waitOnBehalfOf(Transaction parent) {
+    public void waitOnBehalfOf(OldTransaction parent) {
         transaction.parts().locks().waitAs(parent.hasTouched(KeyRange.ALL) ? parent.start() : null);
     }
 

@@ -1,6 +1,6 @@
 package io.quorate.txn;
 
-import io.quorate.txn.internal.InternalTransaction.Nesting;
+import io.quorate.txn.internal.Transaction.Nesting;
 import org.jspecify.annotations.Nullable;
 
 /// Knows which statement of a transaction runs. A routine's statements run on top of their caller, and a cursor's query on top of the
@@ -29,7 +29,7 @@ final class StatementStack {
         return running;
     }
 
-    /// See [io.quorate.txn.internal.InternalTransaction#nest].
+    /// See [io.quorate.txn.internal.Transaction#nest].
     Runnable nest(Nesting nesting) {
         PercolatorStatement caller = running;
         int entered = parts.buffer().mark();

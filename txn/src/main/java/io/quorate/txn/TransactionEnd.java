@@ -245,7 +245,7 @@ final class TransactionEnd {
         return Timestamp.max(latest, locks.latestForUpdate());
     }
 
-    /// See [io.quorate.txn.internal.InternalTransaction#reportDuplicatesBy].
+    /// See [io.quorate.txn.internal.Transaction#reportDuplicatesBy].
     void reportDuplicatesBy(Function<ByteSlice, @Nullable DuplicateError> errors) {
         duplicateErrors = errors;
     }

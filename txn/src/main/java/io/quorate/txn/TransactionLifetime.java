@@ -4,7 +4,7 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.collect.RunningTransactions;
 import io.quorate.txn.lock.TransactionAge;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ final class TransactionLifetime {
         return startAt(services.oracle().next());
     }
 
-    /// See [io.quorate.txn.internal.InternalTransaction#acceptSpareStart].
+    /// See [io.quorate.txn.internal.Transaction#acceptSpareStart].
     void acceptSpareStart() {
         acceptsSpare = true;
     }
@@ -96,7 +96,7 @@ final class TransactionLifetime {
         return age != null;
     }
 
-    /// See [Transaction#startedAt].
+    /// See [OldTransaction#startedAt].
     @Nullable Timestamp startedAt() {
         TransactionAge begun = age;
         return begun == null || ended ? null : begun.start();

@@ -13,8 +13,8 @@ import io.quorate.txn.api.DetectorHost;
 import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.PageLoader;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitGraph;
@@ -27,6 +27,7 @@ import io.quorate.txn.internal.InternalTransactionManager;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.internal.ReferenceLocks;
 import io.quorate.txn.internal.ReferenceTables;
+import io.quorate.txn.internal.TransactionManager.Outcome;
 import io.quorate.txn.load.RegionLoader;
 import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
@@ -150,18 +151,18 @@ public final class Transactions implements InternalTransactionManager {
     }
 
     @Override
-    public Transaction begin(TransactionOptions options) {
+    public OldTransaction begin(TransactionOptions options) {
         return new ReleasedTransaction(new PercolatorTransaction(services, options));
     }
 
     @Override
-    public Transaction beginAt(TransactionOptions options, Timestamp snapshot) {
+    public OldTransaction beginAt(TransactionOptions options, Timestamp snapshot) {
         return new ReleasedTransaction(
                 PercolatorTransaction.importing(snapshot, services, options));
     }
 
     @Override
-    public Transaction readAt(Timestamp snapshot) {
+    public OldTransaction readAt(Timestamp snapshot) {
         return new ReleasedTransaction(PercolatorTransaction.at(snapshot, services));
     }
 

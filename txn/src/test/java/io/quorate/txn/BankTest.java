@@ -11,11 +11,12 @@ import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager.Outcome;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager.Outcome;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.ModelRegions.Faults;
 import io.quorate.txn.model.TxnWorld;
@@ -159,7 +160,7 @@ class BankTest {
             int from = random.nextInt(ACCOUNTS);
             int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
             int amount = 1 + random.nextInt(10);
-            Transaction transaction =
+            OldTransaction transaction =
                     cluster.node(node).begin(KINDS.get(random.nextInt(KINDS.size())));
             try {
                 if (random.nextInt(2) == 0) {
@@ -182,7 +183,7 @@ class BankTest {
         }
 
         private static void move(
-                Transaction transaction, ByteSlice from, ByteSlice to, int amount) {
+                OldTransaction transaction, ByteSlice from, ByteSlice to, int amount) {
             transaction.beginStatement();
             while (true) {
                 try {
@@ -200,7 +201,7 @@ class BankTest {
             }
         }
 
-        private static void add(Transaction transaction, ByteSlice account, int amount) {
+        private static void add(OldTransaction transaction, ByteSlice account, int amount) {
             transaction.beginStatement();
             int balance = intOf(transaction.lockNewest(account));
             transaction.put(account, number(balance + amount));
@@ -229,7 +230,7 @@ class BankTest {
         }
 
         private int total() {
-            Transaction transaction = cluster.node(5).begin(TxnWorld.REPEATABLE_READ);
+            OldTransaction transaction = cluster.node(5).begin(TxnWorld.REPEATABLE_READ);
             transaction.beginStatement();
             int sum = 0;
             for (int i = 0; i < ACCOUNTS; i++) {

@@ -10,7 +10,7 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
@@ -140,7 +140,7 @@ class CoordinatorDeathTest {
         cluster.on(
                 2,
                 () -> {
-                    Transaction transaction = cluster.node(2).begin(TxnWorld.READ_COMMITTED);
+                    OldTransaction transaction = cluster.node(2).begin(TxnWorld.READ_COMMITTED);
                     transaction.beginStatement();
                     List<ByteSlice> keys = KEYS.stream().map(TxnWorld::key).toList();
                     transaction.lock(keys, WaitPolicy.WAIT);
@@ -151,7 +151,7 @@ class CoordinatorDeathTest {
     }
 
     private static Timestamp transfer(TxnWorld cluster, TransactionOptions options) {
-        Transaction transaction = cluster.node(1).begin(options);
+        OldTransaction transaction = cluster.node(1).begin(options);
         transaction.beginStatement();
         transaction.countAsRead(KeyRange.prefix(TxnWorld.key("z")));
         List<ByteSlice> keys = KEYS.stream().map(TxnWorld::key).toList();

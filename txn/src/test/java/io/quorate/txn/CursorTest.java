@@ -9,8 +9,8 @@ import io.quorate.sim.SimRandom;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import io.quorate.txn.model.TxnWorld;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +58,8 @@ class CursorTest {
             cluster.on(
                     2,
                     () -> {
-                        Transaction transaction = cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
+                        OldTransaction transaction =
+                                cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
                         transaction.beginStatement();
                         List<ByteSlice> keys = rows.keySet().stream().map(TxnWorld::key).toList();
                         Map<String, String> read = new TreeMap<>();
@@ -73,7 +74,7 @@ class CursorTest {
 
     private static boolean readAll(
             TxnWorld cluster, SimRandom random, NavigableMap<String, String> model) {
-        Transaction transaction = cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
+        OldTransaction transaction = cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
         transaction.beginStatement();
         overwrite(cluster);
         for (int i = 0; i < 60; i++) {
@@ -104,7 +105,7 @@ class CursorTest {
 
     /// Changes after the snapshot, which nothing may show.
     private static void overwrite(TxnWorld cluster) {
-        Transaction other = cluster.node(3).begin(TxnWorld.REPEATABLE_READ);
+        OldTransaction other = cluster.node(3).begin(TxnWorld.REPEATABLE_READ);
         other.beginStatement();
         for (int i = 0; i < KEYS; i += 7) {
             other.put(TxnWorld.key(key(i)), TxnWorld.key("newer"));
@@ -113,7 +114,7 @@ class CursorTest {
     }
 
     private static void write(
-            Transaction transaction, SimRandom random, Map<String, String> model) {
+            OldTransaction transaction, SimRandom random, Map<String, String> model) {
         String key = key(random.nextInt(KEYS));
         if (random.nextInt(3) == 0) {
             transaction.delete(TxnWorld.key(key));

@@ -7,7 +7,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.model.TxnWorld;
 import java.time.Duration;
@@ -46,7 +46,7 @@ class DeadlockTest {
 
     private static Map<Timestamp, String> run(TxnWorld cluster, int number, int sessions) {
         int node = 1 + number % 3;
-        Transaction transaction = cluster.node(node).begin(TxnWorld.READ_COMMITTED);
+        OldTransaction transaction = cluster.node(node).begin(TxnWorld.READ_COMMITTED);
         transaction.beginStatement();
         String end;
         try {
@@ -64,7 +64,7 @@ class DeadlockTest {
     }
 
     /// As a session does at READ COMMITTED: the holder's commit counts as a newer version.
-    private static void lockAgain(Transaction transaction, ByteSlice key) {
+    private static void lockAgain(OldTransaction transaction, ByteSlice key) {
         while (true) {
             try {
                 transaction.lock(List.of(key), WaitPolicy.WAIT);

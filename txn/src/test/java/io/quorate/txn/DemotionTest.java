@@ -7,10 +7,10 @@ import io.quorate.common.env.Priority;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.TxnWorld;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ class DemotionTest {
             cluster.on(
                     1,
                     () -> {
-                        Transaction transaction = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
+                        OldTransaction transaction = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
                         transaction.put(TxnWorld.key("a"), TxnWorld.key("v".repeat(600_000)));
                         transaction.put(TxnWorld.key("z"), TxnWorld.key("v"));
                         return Priority.BULK.call(() -> transaction.commit(Timestamp.MAX));
@@ -75,7 +75,7 @@ class DemotionTest {
             cluster.on(
                     2,
                     () -> {
-                        Transaction transaction = cluster.node(2).begin(TxnWorld.READ_COMMITTED);
+                        OldTransaction transaction = cluster.node(2).begin(TxnWorld.READ_COMMITTED);
                         if (locksRow) {
                             transaction.beginStatement();
                             transaction.lock(List.of(TxnWorld.key("k0")), WaitPolicy.WAIT);
@@ -92,7 +92,7 @@ class DemotionTest {
         return Fate.ANSWERED;
     }
 
-    private static Timestamp scanAndCommit(Transaction transaction) {
+    private static Timestamp scanAndCommit(OldTransaction transaction) {
         transaction.beginStatement();
         for (int pass = 0; pass < 10; pass++) {
             try (RowCursor rows =

@@ -7,7 +7,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.model.ModelRegions.Fate;
@@ -69,14 +69,14 @@ class LockResolutionTest {
                                 return Fate.ANSWERED;
                             },
                     TxnFaults.NONE);
-            List<Transaction> snapshots = new ArrayList<>();
+            List<OldTransaction> snapshots = new ArrayList<>();
             for (int i = 0; i < readers; i++) {
                 cluster.env(2)
                         .tasks()
                         .start(
                                 "read",
                                 () -> {
-                                    Transaction reader =
+                                    OldTransaction reader =
                                             cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
                                     reader.beginStatement();
                                     assertThat(reader.get(TxnWorld.key("m1")))
@@ -89,7 +89,7 @@ class LockResolutionTest {
             assertThat(snapshots).hasSize(readers);
             assertThat(pushes).hasValueLessThanOrEqualTo(2);
             assertThat(committed.peek()).isTrue();
-            for (Transaction reader : snapshots) {
+            for (OldTransaction reader : snapshots) {
                 assertThat(cluster.on(2, () -> reader.get(PRIMARY)))
                         .as("committed after the snapshot")
                         .isEqualTo(TxnWorld.key("0"));
@@ -203,7 +203,7 @@ class LockResolutionTest {
             cluster.on(
                     4,
                     () -> {
-                        Transaction transaction = cluster.node(4).begin(TxnWorld.READ_COMMITTED);
+                        OldTransaction transaction = cluster.node(4).begin(TxnWorld.READ_COMMITTED);
                         List<ByteSlice> givenUp = List.of(TxnWorld.key("b1"), TxnWorld.key("c1"));
                         assertThatThrownBy(() -> transaction.lock(givenUp, WaitPolicy.WAIT))
                                 .hasMessageContaining("does not answer");
@@ -300,7 +300,7 @@ class LockResolutionTest {
                 .start(
                         "commit",
                         () -> {
-                            Transaction transaction =
+                            OldTransaction transaction =
                                     cluster.node(node).begin(TxnWorld.SERIALIZABLE);
                             transaction.beginStatement();
                             transaction.get(TxnWorld.key("z"));

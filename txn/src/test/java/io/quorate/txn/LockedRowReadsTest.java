@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.model.TxnWorld;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,11 +20,12 @@ class LockedRowReadsTest {
                     cluster.on(
                             1,
                             () -> {
-                                Transaction writer = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
+                                OldTransaction writer = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
                                 writer.beginStatement();
                                 writer.put(key, value);
                                 writer.commit(() -> Timestamp.MAX);
-                                Transaction locker = cluster.node(1).begin(TxnWorld.READ_COMMITTED);
+                                OldTransaction locker =
+                                        cluster.node(1).begin(TxnWorld.READ_COMMITTED);
                                 locker.beginStatement();
                                 locker.lockNewest(key, RowLock.UPDATE);
                                 locker.beginStatement();

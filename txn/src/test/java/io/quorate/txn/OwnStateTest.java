@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.error.QuorateException;
-import io.quorate.txn.internal.NodeTransactions;
 import io.quorate.txn.internal.OwnTransactions;
 import io.quorate.txn.internal.RecordTable;
 import io.quorate.txn.internal.StoredRecord;
+import io.quorate.txn.internal.TransactionManager;
 import io.quorate.txn.model.TxnWorld;
 import java.util.List;
 import java.util.Objects;
@@ -78,7 +78,7 @@ class OwnStateTest {
             cluster.on(
                     1,
                     () -> {
-                        body.accept(new OwnTransactions(new NodeTransactions(cluster.node(1))));
+                        body.accept(new OwnTransactions(new TransactionManager(cluster.node(1))));
                         return true;
                     });
         }

@@ -12,12 +12,12 @@ import io.quorate.sim.SimRandom;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.Piece;
-import io.quorate.txn.api.Transaction.Program;
-import io.quorate.txn.api.Transaction.ProgramCursor;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TxnFaults;
+import io.quorate.txn.internal.Transaction.Piece;
+import io.quorate.txn.internal.Transaction.Program;
+import io.quorate.txn.internal.Transaction.ProgramCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.ModelStore;
 import io.quorate.txn.model.TxnWorld;
@@ -78,10 +78,10 @@ class ProgramTest {
     }
 
     private static boolean compare(TxnWorld cluster, SimRandom random) {
-        Transaction transaction = cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
+        OldTransaction transaction = cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
         transaction.beginStatement();
         for (int round = 0; round < 20; round++) {
-            Transaction other = cluster.node(3).begin(TxnWorld.REPEATABLE_READ);
+            OldTransaction other = cluster.node(3).begin(TxnWorld.REPEATABLE_READ);
             other.beginStatement();
             for (int i = round; i < KEYS; i += 17) {
                 other.put(TxnWorld.key(key(i)), TxnWorld.key("newer"));
@@ -111,7 +111,7 @@ class ProgramTest {
     }
 
     /// Ranges that are read together have the rows of each.
-    private static void scanEach(Transaction transaction, SimRandom random) {
+    private static void scanEach(OldTransaction transaction, SimRandom random) {
         List<KeyRange> ranges = new ArrayList<>();
         for (int from = random.nextInt(50); from < KEYS; from += 12 + random.nextInt(40)) {
             ranges.add(range(from, from + random.nextInt(12)));
@@ -146,7 +146,7 @@ class ProgramTest {
         return left.end() != null && left.end().compareTo(right.start()) <= 0;
     }
 
-    private static List<String> scan(Transaction transaction, List<KeyRange> ranges) {
+    private static List<String> scan(OldTransaction transaction, List<KeyRange> ranges) {
         List<String> shown = new ArrayList<>();
         for (KeyRange range : ranges) {
             try (RowCursor rows = transaction.scan(range, false, 0)) {
@@ -176,7 +176,7 @@ class ProgramTest {
     }
 
     private static List<String> listAll(TxnWorld cluster) {
-        Transaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
+        OldTransaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
         transaction.beginStatement();
         List<String> shown = new ArrayList<>();
         try (ProgramCursor pieces = transaction.run(List.of(range(0, KEYS)), Program.of(LIST))) {
@@ -202,7 +202,7 @@ class ProgramTest {
     }
 
     private static List<Long> megabytesReadAhead(TxnWorld cluster) {
-        Transaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
+        OldTransaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
         transaction.beginStatement();
         KeyRange all = new KeyRange(TxnWorld.key("k"), TxnWorld.key("z"));
         List<Long> ahead = new ArrayList<>();
@@ -224,7 +224,8 @@ class ProgramTest {
             cluster.on(
                     1,
                     () -> {
-                        Transaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
+                        OldTransaction transaction =
+                                cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
                         transaction.beginStatement();
                         transaction.put(TxnWorld.key(key(5)), TxnWorld.key("own"));
                         assertThat(transaction.run(List.of(range(0, 5)), Program.of(LIST)))

@@ -9,11 +9,11 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager.Outcome;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.TransactionManager.Outcome;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.TxnWorld;
 import java.time.Duration;
@@ -129,7 +129,7 @@ class UnknownOutcomeTest {
     }
 
     private static Object transfer(TxnWorld cluster, TransactionOptions options) {
-        Transaction transaction = cluster.node(1).begin(options);
+        OldTransaction transaction = cluster.node(1).begin(options);
         try {
             transaction.beginStatement();
             transaction.countAsRead(KeyRange.prefix(TxnWorld.key("z")));

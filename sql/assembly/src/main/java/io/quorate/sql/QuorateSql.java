@@ -78,8 +78,8 @@ import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.api.TransactionManager;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.api.OldTransactionManager;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +133,7 @@ public final class QuorateSql
     /// @param processors that this node can count on
     public QuorateSql(
             Env env,
-            TransactionManager transactions,
+            OldTransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -153,7 +153,7 @@ public final class QuorateSql
     /// An engine whose clients have the given limits.
     public QuorateSql(
             Env env,
-            TransactionManager transactions,
+            OldTransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -168,7 +168,7 @@ public final class QuorateSql
     /// @param cacheBytes the node's storage memory
     public QuorateSql(
             Env env,
-            TransactionManager transactions,
+            OldTransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -196,7 +196,7 @@ public final class QuorateSql
     /// @param processors that it can count on
     public QuorateSql(
             Env env,
-            TransactionManager transactions,
+            OldTransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -217,7 +217,7 @@ public final class QuorateSql
 
     private QuorateSql(
             Env env,
-            TransactionManager manager,
+            OldTransactionManager manager,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -228,7 +228,7 @@ public final class QuorateSql
         this.env = env;
         this.meta = meta;
         this.limits = limits;
-        NodeTransactions transactions = new NodeTransactions(manager);
+        TransactionManager transactions = new TransactionManager(manager);
         ServiceFactory factory =
                 new ServiceFactory(env, transactions, oracle, meta, regions, memory, processors);
         events = new ClusterEvents(env, meta::nodes);
@@ -285,7 +285,7 @@ public final class QuorateSql
     }
 
     /// Other threads may call these at once, so they are registered when all fields are set.
-    private void registerCallbacks(NodeTransactions transactions) {
+    private void registerCallbacks(TransactionManager transactions) {
         schemas.onNewCatalog(utilities.logSettings()::refresh);
         transactions.setAgeLimit(() -> ClusterSettings.transactionAgeSecondsMax(currentCatalog()));
         transactions

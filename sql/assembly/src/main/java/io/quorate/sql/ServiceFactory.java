@@ -71,7 +71,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -82,7 +82,7 @@ import org.jspecify.annotations.Nullable;
 /// @param processors that the node can count on
 record ServiceFactory(
         Env env,
-        NodeTransactions transactions,
+        TransactionManager transactions,
         TimestampOracle oracle,
         ClusterMeta meta,
         RegionClient regions,

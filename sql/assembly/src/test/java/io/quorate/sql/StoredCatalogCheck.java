@@ -12,9 +12,9 @@ import io.quorate.sql.script.Statements;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,8 +71,8 @@ public final class StoredCatalogCheck {
         TransactionOptions options =
                 new TransactionOptions(
                         Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, false, false, 0);
-        Transaction writer = copy.store().begin(options);
-        InternalTransaction reader = engine.utilities().history().transactions().begin(options);
+        OldTransaction writer = copy.store().begin(options);
+        Transaction reader = engine.utilities().history().transactions().begin(options);
         try (Transaction.RowCursor rows = reader.statement().scan(CATALOG_ROWS, false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 writer.put(row.key(), row.value());

@@ -9,13 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A [PageLoader] made of ordinary transactions, for a store without regions.
-record TransactionalLoader(TransactionManager transactions) implements PageLoader {
+record TransactionalLoader(OldTransactionManager transactions) implements PageLoader {
     private static final TransactionOptions OPTIONS =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0);
 
     @Override
     public @Nullable KeyValue load(LoadPage page) {
-        Transaction transaction = transactions.begin(OPTIONS);
+        OldTransaction transaction = transactions.begin(OPTIONS);
         try {
             for (LoadPage.Cursor rows = page.cursor(); rows.next(); ) {
                 if (transaction.get(rows.key()) != null) {

@@ -151,7 +151,7 @@ public final class MutationBuffer {
         return latestFloor;
     }
 
-    /// See [io.quorate.txn.internal.InternalTransaction#mapWrittenValues].
+    /// See [io.quorate.txn.internal.Transaction#mapWrittenValues].
     public void mapValues(BinaryOperator<ByteSlice> mapping) {
         log.mapValues(mapping);
     }

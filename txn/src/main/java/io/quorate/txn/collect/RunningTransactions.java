@@ -119,7 +119,7 @@ public final class RunningTransactions {
             return isExpired;
         }
 
-        /// See [io.quorate.txn.internal.InternalTransaction#suspendAgeLimit].
+        /// See [io.quorate.txn.internal.Transaction#suspendAgeLimit].
         public synchronized Runnable suspendLimit() {
             suspensions++;
             return this::resumeLimit;

@@ -9,14 +9,14 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.LatestRow;
-import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.Transaction.Program;
-import io.quorate.txn.api.Transaction.ProgramCursor;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction.Nesting;
+import io.quorate.txn.internal.Transaction.LatestRow;
+import io.quorate.txn.internal.Transaction.LockedRow;
+import io.quorate.txn.internal.Transaction.Nesting;
+import io.quorate.txn.internal.Transaction.Program;
+import io.quorate.txn.internal.Transaction.ProgramCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -28,21 +28,21 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Adapts a program's own [Transaction], which has only the released methods. That keeps the state of its running statement
+/// Adapts a program's own [OldTransaction], which has only the released methods. That keeps the state of its running statement
 /// itself, so this object is also the handle of each statement.
 ///
 /// Constraints are checked at the statement's snapshot, under ordinary row locks. Duplicates and lost locks show at the end
 /// of the statement or at the commit. Nested statements and exclusion constraints are refused.
 public class AdaptedTransaction
-        implements InternalTransaction, TxnStatement, ConstraintAccess, UpsertLocks {
-    private final Transaction transaction;
+        implements Transaction, TxnStatement, ConstraintAccess, UpsertLocks {
+    private final OldTransaction transaction;
 
-    protected AdaptedTransaction(Transaction transaction) {
+    protected AdaptedTransaction(OldTransaction transaction) {
         this.transaction = transaction;
     }
 
     @Override
-    public InternalTransaction transaction() {
+    public Transaction transaction() {
         return this;
     }
 
@@ -511,7 +511,7 @@ public class AdaptedTransaction
         return new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         feature + " are not supported by " + transaction.getClass().getName())
-                .withHint("Let the TransactionManager return Quorate's transactions unwrapped.");
+                .withHint("Let the OldTransactionManager return Quorate's transactions unwrapped.");
     }
 
     /// A view that keeps its first snapshot.

@@ -1,10 +1,10 @@
 package io.quorate.txn.internal;
 
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.OldTransactionManager;
 import java.util.function.LongSupplier;
 
-/// A [TransactionManager] whose transactions can run statements on other nodes.
-public interface InternalTransactionManager extends TransactionManager {
+/// A [OldTransactionManager] whose transactions can run statements on other nodes.
+public interface InternalTransactionManager extends OldTransactionManager {
     LeafTransactions leaves();
 
     /// Names the source of the [AgeLimit], which also applies to running transactions. It must not block.

@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
 public interface LeafTransactions {
     /// @param ranges all keys that the leaf's statements can read, lock or write
     /// @param hasSiblings whether several leaves start from it at once. They share one snapshot and wait for no lock
-    Fork fork(InternalTransaction root, List<KeyRange> ranges, boolean hasSiblings);
+    Fork fork(Transaction root, List<KeyRange> ranges, boolean hasSiblings);
 
     /// For a leaf that may use any key. Its seed is complete: it has all of the root's writes and locks.
-    Fork forkComplete(InternalTransaction root);
+    Fork forkComplete(Transaction root);
 
     /// About how large a complete seed would be.
-    long completeSeedBytes(InternalTransaction root);
+    long completeSeedBytes(Transaction root);
 
     /// Whether leaves can take locks without choosing a primary key, or take none.
-    boolean hasPrimary(InternalTransaction root);
+    boolean hasPrimary(Transaction root);
 
     /// Whether a node draws timestamps without a call, as far as known here.
     boolean leadsOracle(NodeId node);
@@ -85,7 +85,7 @@ public interface LeafTransactions {
 
     /// It ends with `transaction().rollback()`.
     interface Leaf {
-        InternalTransaction transaction();
+        Transaction transaction();
 
         /// About how large its delta is.
         long bytes();
@@ -106,7 +106,7 @@ public interface LeafTransactions {
     }
 
     interface Whole {
-        InternalTransaction transaction();
+        Transaction transaction();
 
         /// Replaces the short limit on its waits for rows; 0 for none.
         void setLockTimeout(long millis);

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isRetried whether an error causes another attempt. The error of the last attempt is thrown
 public record OwnTransactions(
-        NodeTransactions manager,
+        TransactionManager manager,
         TransactionOptions options,
         int attemptsMax,
         Predicate<QuorateException> isRetried) {
     /// Optimistic transactions at REPEATABLE READ, with one attempt each.
-    public OwnTransactions(NodeTransactions manager) {
+    public OwnTransactions(TransactionManager manager) {
         this(manager, Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC);
     }
 
-    public OwnTransactions(NodeTransactions manager, Isolation isolation, LockMode mode) {
+    public OwnTransactions(TransactionManager manager, Isolation isolation, LockMode mode) {
         this(manager, new TransactionOptions(isolation, mode, false, false, 0), 1, _ -> false);
     }
 
@@ -38,9 +38,9 @@ public record OwnTransactions(
     }
 
     /// Commits what the body wrote.
-    public <T extends @Nullable Object> T call(Function<InternalTransaction, T> body) {
+    public <T extends @Nullable Object> T call(Function<Transaction, T> body) {
         for (int attempt = 1; ; attempt++) {
-            InternalTransaction transaction = manager.begin(options);
+            Transaction transaction = manager.begin(options);
             try {
                 T result = body.apply(transaction);
                 if (transaction.hasWrites()) {
@@ -58,7 +58,7 @@ public record OwnTransactions(
         }
     }
 
-    public void run(Consumer<InternalTransaction> body) {
+    public void run(Consumer<Transaction> body) {
         call(transaction -> {
             body.accept(transaction);
             return true;
@@ -66,8 +66,8 @@ public record OwnTransactions(
     }
 
     /// Runs the body once, and rolls back what it wrote.
-    public <T> T dryRun(Function<InternalTransaction, T> body) {
-        InternalTransaction transaction = manager.begin(options);
+    public <T> T dryRun(Function<Transaction, T> body) {
+        Transaction transaction = manager.begin(options);
         try {
             return body.apply(transaction);
         } finally {

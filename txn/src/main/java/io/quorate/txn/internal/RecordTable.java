@@ -6,7 +6,6 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.txn.api.Transaction;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -28,7 +27,7 @@ public record RecordTable<V>(ByteSlice prefix, Codec<V> codec) {
     }
 
     /// All records, by their suffixes.
-    public SortedMap<ByteSlice, V> readAll(InternalTransaction transaction) {
+    public SortedMap<ByteSlice, V> readAll(Transaction transaction) {
         SortedMap<ByteSlice, V> records = new TreeMap<>();
         try (Transaction.RowCursor rows =
                 transaction.statement().scan(KeyRange.prefix(prefix), false, 0)) {
@@ -40,7 +39,7 @@ public record RecordTable<V>(ByteSlice prefix, Codec<V> codec) {
     }
 
     /// @param condition gets each suffix and its record
-    public void deleteIf(InternalTransaction transaction, BiPredicate<ByteSlice, V> condition) {
+    public void deleteIf(Transaction transaction, BiPredicate<ByteSlice, V> condition) {
         readAll(transaction)
                 .forEach((suffix, value) -> {
                     if (condition.test(suffix, value)) {

@@ -7,11 +7,11 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.Transaction.Program;
-import io.quorate.txn.api.Transaction.ProgramCursor;
-import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction.LockedRow;
+import io.quorate.txn.internal.Transaction.Program;
+import io.quorate.txn.internal.Transaction.ProgramCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// There are four ways to read: [#get] for keys, [#scan] for ranges, [#run] for pushdown, and [#prefetch] ahead of the first two. Each
 /// takes many keys or ranges, and groups them by region. The forms for one key or range spare the lists.
 public interface StatementAccess {
-    InternalTransaction transaction();
+    Transaction transaction();
 
     /// The timestamp of the statement's snapshot, which is drawn now if there is none.
     Timestamp readTimestamp();
@@ -54,7 +54,7 @@ public interface StatementAccess {
 
     /// Passes on the committed keys of a range and their values in order, with the attached keys
     /// that other scans skip. The transaction's own writes may be missing. Requires
-    /// [InternalTransaction#hasAttachedKeys].
+    /// [Transaction#hasAttachedKeys].
     default void scanWithAttached(KeyRange range, BiConsumer<ByteSlice, ByteSlice> action) {
         throw Check.unreachable("this transaction has no attached keys");
     }

@@ -2,9 +2,8 @@ package io.quorate.txn.internal;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RowLock;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.LatestRow;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction.LatestRow;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.quorate.txn.read;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RowLock;
-import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.internal.Transaction.LockedRow;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.function.Function;

@@ -3,8 +3,8 @@ package io.quorate.txn.reference;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.MemoryPool;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.internal.ReferenceTable;
+import io.quorate.txn.internal.Transaction.RowCursor;
 
 /// Counts the rows of a table against [ReferenceTable#BYTES_MAX].
 public final class SizeLimit {

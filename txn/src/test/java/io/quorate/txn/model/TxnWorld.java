@@ -7,7 +7,7 @@ import io.quorate.sim.SimWorld;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.model.ModelRegions.Fate;
@@ -104,7 +104,7 @@ public final class TxnWorld implements AutoCloseable {
         on(
                 id,
                 () -> {
-                    Transaction transaction = node(id).begin(READ_COMMITTED);
+                    OldTransaction transaction = node(id).begin(READ_COMMITTED);
                     transaction.beginStatement();
                     rows.forEach((key, value) -> transaction.put(key(key), key(value)));
                     return transaction.commit(io.quorate.tso.api.Timestamp.MAX);
@@ -116,7 +116,7 @@ public final class TxnWorld implements AutoCloseable {
         return on(
                 id,
                 () -> {
-                    Transaction transaction = node(id).begin(REPEATABLE_READ);
+                    OldTransaction transaction = node(id).begin(REPEATABLE_READ);
                     transaction.beginStatement();
                     Map<String, String> rows = new TreeMap<>();
                     transaction

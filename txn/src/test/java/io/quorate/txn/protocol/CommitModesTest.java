@@ -26,10 +26,10 @@ import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.TransactionManager;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
 import java.time.Duration;
@@ -356,7 +356,7 @@ class CommitModesTest {
                 : SNAPSHOT;
     }
 
-    private static Consumer<Transaction> change(Mode mode, String suffix) {
+    private static Consumer<OldTransaction> change(Mode mode, String suffix) {
         return transaction -> {
             transaction.get(key("a0"));
             List<ByteSlice> keys = mode.keys(suffix).stream().map(ProtocolWorld::key).toList();

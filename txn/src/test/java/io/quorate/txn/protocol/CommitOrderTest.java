@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class CommitOrderTest {
     @Test
     void aCommitFollowsTheReadOfANestedStatement() {
         requireOrder(copier -> {
-            Runnable resume = copier.nest(InternalTransaction.Nesting.OWN_VIEWS);
+            Runnable resume = copier.nest(Transaction.Nesting.OWN_VIEWS);
             copier.beginStatement();
             assertThat(copier.statement().get(SOURCE)).isEqualTo(key("1"));
             resume.run();
@@ -34,19 +34,19 @@ class CommitOrderTest {
         });
     }
 
-    private static void requireOrder(Consumer<InternalTransaction> readSource) {
+    private static void requireOrder(Consumer<Transaction> readSource) {
         try (ProtocolWorld world = new ProtocolWorld(1)) {
             world.run(() ->
                     world.observer.call(() -> {
-                        Transaction copier =
+                        OldTransaction copier =
                                 world.observer.transactions.begin(ProtocolWorld.AUTOCOMMIT);
                         copier.beginStatement();
                         copier.put(COPY, key("1"));
-                        Transaction writer =
+                        OldTransaction writer =
                                 world.observer.transactions.begin(ProtocolWorld.AUTOCOMMIT);
                         writer.put(SOURCE, key("1"));
                         Timestamp written = writer.commit(Timestamp.MAX);
-                        readSource.accept(InternalTransaction.of(copier));
+                        readSource.accept(Transaction.of(copier));
                         assertThat(copier.commit(Timestamp.MAX).value())
                                 .isGreaterThan(written.value());
                         return true;

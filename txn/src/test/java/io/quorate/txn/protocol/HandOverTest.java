@@ -17,7 +17,7 @@ import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
@@ -90,7 +90,7 @@ class HandOverTest {
                     gateway.begin(AUTOCOMMIT, each -> each.put(ROW, key("1"))).startCommit();
             world.sleep(300);
 
-            holder.start(Transaction::rollback);
+            holder.start(OldTransaction::rollback);
 
             assertThat(commit.await(world.world.env(), 25 * MILLI)).isInstanceOf(Timestamp.class);
         });
@@ -133,7 +133,7 @@ class HandOverTest {
                     .filteredOn(RegionRequest.PessimisticLock.class::isInstance)
                     .hasSizeBetween(2, 8);
 
-            holder.run(Transaction::rollback);
+            holder.run(OldTransaction::rollback);
             world.sleep(10);
             assertThat(waiter.peek()).isEqualTo("ok");
         });
@@ -182,7 +182,7 @@ class HandOverTest {
         Promise<Object> survivor = older.start(lock(key("m0")));
         assertThat(younger.run(lock(ROW))).isEqualTo("40P01");
         long millis = (world.world.env().clock().nanos() - began) / MILLI;
-        younger.start(Transaction::rollback);
+        younger.start(OldTransaction::rollback);
         assertThat(survivor.await()).isEqualTo("ok");
         older.commit();
         return millis;
@@ -202,7 +202,7 @@ class HandOverTest {
         }
     }
 
-    private static Consumer<Transaction> lock(ByteSlice key) {
+    private static Consumer<OldTransaction> lock(ByteSlice key) {
         return transaction -> transaction.lock(List.of(key), WaitPolicy.WAIT);
     }
 
@@ -226,7 +226,7 @@ class HandOverTest {
         return sessions;
     }
 
-    private static boolean increments(Transaction transaction) {
+    private static boolean increments(OldTransaction transaction) {
         try {
             transaction.beginStatement();
             transaction.put(ROW, key("" + (readAndLock(transaction) + 1)));
@@ -240,7 +240,7 @@ class HandOverTest {
     }
 
     /// As `SELECT … FOR UPDATE`: the value is the snapshot's, so a lock on a newer one has to restart the statement.
-    private static int readAndLock(Transaction transaction) {
+    private static int readAndLock(OldTransaction transaction) {
         while (true) {
             ByteSlice seen = transaction.get(ROW);
             try {

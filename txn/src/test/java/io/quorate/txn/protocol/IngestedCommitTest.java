@@ -18,8 +18,9 @@ import io.quorate.region.testing.RegionCluster;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
 import java.util.ArrayList;
@@ -315,7 +316,7 @@ class IngestedCommitTest {
         return scanned.size();
     }
 
-    private static void scan(Transaction transaction, String prefix, List<ByteSlice> found) {
+    private static void scan(OldTransaction transaction, String prefix, List<ByteSlice> found) {
         try (Transaction.RowCursor rows =
                 transaction.scan(KeyRange.prefix(key(prefix)), false, 0)) {
             for (var row = rows.next(); row != null; row = rows.next()) {

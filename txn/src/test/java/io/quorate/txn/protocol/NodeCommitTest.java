@@ -22,7 +22,7 @@ import io.quorate.sim.SimRandom;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.protocol.OneLeader.Written;
@@ -74,7 +74,7 @@ class NodeCommitTest {
 
     private static void countCommit(
             OneLeader cluster, int regions, String row, int loops, boolean isRemote) {
-        Transaction transaction = cluster.writing(regions, row, "1");
+        OldTransaction transaction = cluster.writing(regions, row, "1");
         cluster.calls.clear();
         cluster.writes.clear();
         long fsyncs = cluster.metric(LEADER, FSYNCS);
@@ -115,14 +115,14 @@ class NodeCommitTest {
     void validationsAndRollbacksTakeOneCallToo() {
         try (OneLeader cluster = new OneLeader(3, 2, 2, true)) {
             cluster.run(() -> {
-                Transaction valid = readingAndWriting(cluster, "first");
+                OldTransaction valid = readingAndWriting(cluster, "first");
                 cluster.calls.clear();
                 valid.commit(Timestamp.MAX);
                 cluster.sleep(15);
                 // Prewrites, validation, the primary's commit, the other commits.
                 assertThat(cluster.calls).containsExactly(BATCH, BATCH, SINGLE, BATCH);
 
-                Transaction stale = readingAndWriting(cluster, "second");
+                OldTransaction stale = readingAndWriting(cluster, "second");
                 cluster.put(1, "warm", "changed");
                 cluster.calls.clear();
                 assertThatThrownBy(() -> stale.commit(Timestamp.MAX))
@@ -134,7 +134,7 @@ class NodeCommitTest {
         }
     }
 
-    private static Transaction readingAndWriting(OneLeader cluster, String row) {
+    private static OldTransaction readingAndWriting(OneLeader cluster, String row) {
         return cluster.begin(
                 ProtocolWorld.SERIALIZABLE,
                 transaction -> {
@@ -152,7 +152,7 @@ class NodeCommitTest {
                     cluster.stores.node(LEADER).env(),
                     () -> cluster.moveLeader(cluster.stores.node(LEADER).router(), 3, FOLLOWER));
             cluster.run(() -> {
-                Transaction transaction = cluster.writing(REGIONS, "row", "1");
+                OldTransaction transaction = cluster.writing(REGIONS, "row", "1");
                 cluster.calls.clear();
                 transaction.commit(Timestamp.MAX);
                 cluster.sleep(15);
@@ -166,7 +166,7 @@ class NodeCommitTest {
     void aRegionThatWaitsForALockDelaysNoOther() {
         try (OneLeader cluster = new OneLeader(5, 2, 2, true)) {
             cluster.run(() -> {
-                Transaction holder =
+                OldTransaction holder =
                         cluster.begin(
                                 ProtocolWorld.SNAPSHOT,
                                 transaction ->
@@ -216,7 +216,7 @@ class NodeCommitTest {
             cluster.run(() -> {
                 List<ByteSlice> keys =
                         IntStream.range(0, regions - 1).mapToObj(at -> key(at, "warm")).toList();
-                Transaction holder =
+                OldTransaction holder =
                         cluster.begin(
                                 ProtocolWorld.SNAPSHOT,
                                 transaction -> transaction.lock(keys, WaitPolicy.WAIT));

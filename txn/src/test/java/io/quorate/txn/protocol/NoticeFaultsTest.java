@@ -21,7 +21,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.format.LockRecord;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -72,7 +72,7 @@ class NoticeFaultsTest {
 
     @Test
     void afterAFailoverAPrewriteResolvesItsPredecessorsLock() {
-        Transaction successor = lockAfterACommitAndLoseTheLeader();
+        OldTransaction successor = lockAfterACommitAndLoseTheLeader();
 
         cluster.run(() -> {
             successor.commit(Timestamp.MAX);
@@ -82,7 +82,7 @@ class NoticeFaultsTest {
 
     @Test
     void aLostLockThatAnotherTransactionUsedStillFailsTheCommit() {
-        Transaction successor = lockAfterACommitAndLoseTheLeader();
+        OldTransaction successor = lockAfterACommitAndLoseTheLeader();
 
         cluster.run(() -> {
             cluster.world.network().loseMessages(message -> message instanceof CommitNotice);
@@ -176,7 +176,7 @@ class NoticeFaultsTest {
         List<ByteSlice> keys = List.of(key(0, "left"), key(0, "right"), HOT);
         cluster.delayReplication(Duration.ofMillis(40));
         cluster.run(() -> {
-            Transaction first =
+            OldTransaction first =
                     cluster.begin(
                             ProtocolWorld.AUTOCOMMIT,
                             each -> keys.forEach(key -> each.put(key, ByteSlice.utf8("1"))));
@@ -256,8 +256,8 @@ class NoticeFaultsTest {
         return commit;
     }
 
-    private Transaction lockAfterACommitAndLoseTheLeader() {
-        Transaction successor =
+    private OldTransaction lockAfterACommitAndLoseTheLeader() {
+        OldTransaction successor =
                 cluster.world.call(
                         cluster.env,
                         () -> {

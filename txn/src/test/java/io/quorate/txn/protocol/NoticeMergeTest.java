@@ -11,7 +11,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TxnFaults;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,7 +68,7 @@ class NoticeMergeTest {
     }
 
     private static void increment(Transactions transactions, int count) {
-        Transaction transaction = transactions.begin(ProtocolWorld.AUTOCOMMIT);
+        OldTransaction transaction = transactions.begin(ProtocolWorld.AUTOCOMMIT);
         transaction.beginStatement();
         for (ByteSlice key : KEYS) {
             assertThat(transaction.get(key)).isEqualTo(key(String.valueOf(count)));

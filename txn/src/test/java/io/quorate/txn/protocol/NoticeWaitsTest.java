@@ -11,7 +11,7 @@ import io.quorate.region.codec.CommitNotice;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ class NoticeWaitsTest {
                 clients.add(
                         cluster.start(() -> {
                             for (int i = 0; i < 10; i++) {
-                                Transaction transaction = incrementing(own);
+                                OldTransaction transaction = incrementing(own);
                                 cluster.sleep(holdMillis);
                                 transaction.commit(Timestamp.MAX);
                             }
@@ -100,7 +100,7 @@ class NoticeWaitsTest {
     }
 
     /// A transaction that has added one to the hot row, and copied it to another key.
-    private Transaction incrementing(ByteSlice copy) {
+    private OldTransaction incrementing(ByteSlice copy) {
         return cluster.begin(
                 READ_COMMITTED,
                 transaction -> {

@@ -24,7 +24,7 @@ import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.Transactions;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
@@ -113,8 +113,8 @@ final class OneLeader implements AutoCloseable {
         env.tasks().sleepNanos(millis * MILLI);
     }
 
-    Transaction begin(TransactionOptions options, Consumer<Transaction> statement) {
-        Transaction transaction = transactions.begin(options);
+    OldTransaction begin(TransactionOptions options, Consumer<OldTransaction> statement) {
+        OldTransaction transaction = transactions.begin(options);
         transaction.beginStatement();
         statement.accept(transaction);
         transaction.endStatement();
@@ -122,7 +122,7 @@ final class OneLeader implements AutoCloseable {
     }
 
     /// A transaction that has written a row in each of the first regions, and holds no lock.
-    Transaction writing(int regions, String row, String value) {
+    OldTransaction writing(int regions, String row, String value) {
         return begin(
                 ProtocolWorld.AUTOCOMMIT,
                 transaction -> {
@@ -133,7 +133,7 @@ final class OneLeader implements AutoCloseable {
     }
 
     /// A transaction that has locked and written these rows.
-    Transaction locking(List<ByteSlice> keys, String value) {
+    OldTransaction locking(List<ByteSlice> keys, String value) {
         return begin(
                 ProtocolWorld.SNAPSHOT,
                 transaction -> {

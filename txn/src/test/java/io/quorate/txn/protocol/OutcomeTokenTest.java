@@ -8,7 +8,7 @@ import static io.quorate.txn.protocol.Scenarios.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.TransactionManager.Outcome;
+import io.quorate.txn.internal.TransactionManager.Outcome;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;

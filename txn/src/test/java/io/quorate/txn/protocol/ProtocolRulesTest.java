@@ -28,7 +28,7 @@ import io.quorate.region.api.TxnStatus;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
@@ -575,11 +575,11 @@ class ProtocolRulesTest {
         }
     }
 
-    private static Consumer<Transaction> lock(String key, RowLock mode) {
+    private static Consumer<OldTransaction> lock(String key, RowLock mode) {
         return transaction -> transaction.lock(List.of(key(key)), mode, WaitPolicy.WAIT);
     }
 
-    private static Consumer<Transaction> lockAndRelease(String key) {
+    private static Consumer<OldTransaction> lockAndRelease(String key) {
         return transaction -> {
             int savepoint = transaction.savepoint();
             transaction.lock(List.of(key(key)), RowLock.UPDATE, WaitPolicy.WAIT);
@@ -587,7 +587,7 @@ class ProtocolRulesTest {
         };
     }
 
-    private static Consumer<Transaction> countAndInsert(String inserted) {
+    private static Consumer<OldTransaction> countAndInsert(String inserted) {
         return transaction -> {
             assertThat(transaction.scanEach(List.of(KeyRange.prefix(key("a"))), 10).getFirst())
                     .hasSize(1);

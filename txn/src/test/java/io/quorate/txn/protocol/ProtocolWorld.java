@@ -36,7 +36,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WriteMemory;
@@ -328,7 +328,7 @@ final class ProtocolWorld implements AutoCloseable {
         }
 
         /// Begins a transaction and runs its first statement.
-        Session begin(TransactionOptions options, Consumer<Transaction> statement) {
+        Session begin(TransactionOptions options, Consumer<OldTransaction> statement) {
             Session session = new Session(this, transactions.begin(options));
             assertThat(session.run(statement)).isEqualTo("ok");
             return session;
@@ -431,8 +431,8 @@ final class ProtocolWorld implements AutoCloseable {
     }
 
     /// A transaction that is driven from outside its node.
-    record Session(Gateway gateway, Transaction transaction) {
-        Promise<Object> start(Consumer<Transaction> statement) {
+    record Session(Gateway gateway, OldTransaction transaction) {
+        Promise<Object> start(Consumer<OldTransaction> statement) {
             return gateway.start(() -> {
                 transaction.beginStatement();
                 statement.accept(transaction);
@@ -442,7 +442,7 @@ final class ProtocolWorld implements AutoCloseable {
         }
 
         /// "ok", or the SQLSTATE.
-        String run(Consumer<Transaction> statement) {
+        String run(Consumer<OldTransaction> statement) {
             return text(start(statement).await());
         }
 

@@ -11,7 +11,7 @@ import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowLock;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
@@ -154,7 +154,7 @@ class RowLockModesTest {
             one.begin(SNAPSHOT, lock("a0", RowLock.SHARE));
             Session older = one.begin(SNAPSHOT, lock("a0", RowLock.SHARE));
             Session younger = other.begin(SNAPSHOT, lock("a0", RowLock.SHARE));
-            Consumer<Transaction> upgrade =
+            Consumer<OldTransaction> upgrade =
                     transaction ->
                             transaction.lock(List.of(key("a0")), RowLock.UPDATE, WaitPolicy.WAIT);
             Promise<Object> waiting = older.start(upgrade);
@@ -166,7 +166,7 @@ class RowLockModesTest {
     }
 
     /// Whether a statement gets its locks at once.
-    private boolean tries(Consumer<Transaction> statement) {
+    private boolean tries(Consumer<OldTransaction> statement) {
         Session session = other.begin(SNAPSHOT, _ -> {});
         String result = session.run(statement);
         assertThat(result).isIn("ok", "55P03");
@@ -183,11 +183,11 @@ class RowLockModesTest {
                 .toList();
     }
 
-    private static Consumer<Transaction> lock(String key, RowLock mode) {
+    private static Consumer<OldTransaction> lock(String key, RowLock mode) {
         return transaction -> transaction.lock(List.of(key(key)), mode, WaitPolicy.NOWAIT);
     }
 
-    private static Consumer<Transaction> put(String key) {
+    private static Consumer<OldTransaction> put(String key) {
         return transaction -> transaction.put(key(key), key("1"));
     }
 }

@@ -9,7 +9,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
@@ -62,7 +62,7 @@ class SlowHandOverTest {
                         false,
                         false,
                         timeoutMillis);
-        Consumer<Transaction> lockOther = each -> each.lock(List.of(key("m0")), WaitPolicy.WAIT);
+        Consumer<OldTransaction> lockOther = each -> each.lock(List.of(key("m0")), WaitPolicy.WAIT);
         Gateway slow = world.slowGateway(SLACK_MILLIS * MILLI);
         world.run(() -> {
             Session survivor = slow.begin(SNAPSHOT, lock(WaitPolicy.WAIT));
@@ -77,7 +77,7 @@ class SlowHandOverTest {
         });
     }
 
-    private static Consumer<Transaction> lock(WaitPolicy policy) {
+    private static Consumer<OldTransaction> lock(WaitPolicy policy) {
         return transaction -> transaction.lock(List.of(key("a0")), policy);
     }
 

@@ -8,7 +8,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.region.api.RowLock;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.api.WriteMemory;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
@@ -95,7 +95,7 @@ class SpilledTransactionTest {
         });
     }
 
-    private static void insert(Transaction transaction, int from, int to) {
+    private static void insert(OldTransaction transaction, int from, int to) {
         for (int row = from; row < to; row++) {
             transaction.insert(
                     key(name(row)),

@@ -8,12 +8,11 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.RowCursor;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.InternalTransaction.Nesting;
 import io.quorate.txn.internal.RowCursors;
 import io.quorate.txn.internal.ScanOptions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.Nesting;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import io.quorate.txn.internal.TxnStatement;
 import io.quorate.txn.model.TxnWorld;
 import java.util.List;
@@ -128,12 +127,12 @@ class StatementHandlesTest {
         });
     }
 
-    private void inTransaction(Consumer<InternalTransaction> body) {
+    private void inTransaction(Consumer<Transaction> body) {
         world.run(() ->
                 world.observer.call(() -> {
                     world.observer.put("a", "old");
-                    InternalTransaction transaction =
-                            InternalTransaction.of(
+                    Transaction transaction =
+                            Transaction.of(
                                     world.observer.transactions.begin(TxnWorld.READ_COMMITTED));
                     body.accept(transaction);
                     transaction.rollback();

@@ -8,9 +8,10 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.LockedRow;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,7 @@ class WideRowsTest {
                         }));
     }
 
-    private static List<ByteSlice> scan(Transaction transaction, boolean reverse) {
+    private static List<ByteSlice> scan(OldTransaction transaction, boolean reverse) {
         List<ByteSlice> keys = new ArrayList<>();
         try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(key("k")), reverse, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
@@ -95,7 +96,7 @@ class WideRowsTest {
         return keys;
     }
 
-    private void overWideRows(Consumer<Transaction> statement) {
+    private void overWideRows(Consumer<OldTransaction> statement) {
         world.run(() -> {
             IntStream.range(0, ROWS).forEach(i -> gateway.put(name(i), value(i)));
             assertThat(gateway.begin(SNAPSHOT, _ -> {}).run(statement)).isEqualTo("ok");

@@ -9,10 +9,10 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.AdaptedTransaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.model.TxnWorld;
 import java.util.List;
 import java.util.function.Consumer;
@@ -122,8 +122,8 @@ class WriteChecksTest {
     @ValueSource(booleans = {false, true})
     void aRestartKeepsTheWritesOfThePreviousStatement(boolean isAdapted) {
         inTransaction(own -> {
-            InternalTransaction transaction =
-                    isAdapted ? new AdaptedTransaction(own) {} : InternalTransaction.of(own);
+            Transaction transaction =
+                    isAdapted ? new AdaptedTransaction(own) {} : Transaction.of(own);
             transaction.statement().put(ROW, key("previous"));
             transaction.statement().checkWrites();
             Runnable restart = transaction.restartPoint();
@@ -139,15 +139,15 @@ class WriteChecksTest {
         });
     }
 
-    private void inStatement(Consumer<InternalTransaction> body) {
-        inTransaction(transaction -> body.accept(InternalTransaction.of(transaction)));
+    private void inStatement(Consumer<Transaction> body) {
+        inTransaction(transaction -> body.accept(Transaction.of(transaction)));
     }
 
-    private void inTransaction(Consumer<Transaction> body) {
+    private void inTransaction(Consumer<OldTransaction> body) {
         world.run(() ->
                 world.observer.call(() -> {
                     commit("0");
-                    Transaction transaction =
+                    OldTransaction transaction =
                             world.observer.transactions.begin(TxnWorld.READ_COMMITTED);
                     transaction.beginStatement();
                     body.accept(transaction);
@@ -160,8 +160,8 @@ class WriteChecksTest {
         world.observer.put("a", value);
     }
 
-    private static void nested(InternalTransaction transaction, Runnable statement) {
-        Runnable resume = transaction.nest(InternalTransaction.Nesting.OWN_VIEWS);
+    private static void nested(Transaction transaction, Runnable statement) {
+        Runnable resume = transaction.nest(Transaction.Nesting.OWN_VIEWS);
         transaction.beginStatement();
         statement.run();
         transaction.statement().checkWrites();

@@ -9,11 +9,11 @@ import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction.LockedRow;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import io.quorate.txn.model.TxnWorld;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,7 +31,7 @@ final class Session {
     private final TxnWorld cluster;
     private final int node;
     private final Map<String, Integer> savepoints = new TreeMap<>();
-    private @Nullable Transaction transaction;
+    private @Nullable OldTransaction transaction;
 
     Session(TxnWorld cluster, int node) {
         this.cluster = cluster;
@@ -217,7 +217,7 @@ final class Session {
         return "";
     }
 
-    private Transaction active() {
+    private OldTransaction active() {
         if (transaction == null) {
             throw new IllegalStateException("begin first");
         }

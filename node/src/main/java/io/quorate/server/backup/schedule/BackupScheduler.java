@@ -6,10 +6,10 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.NodeTasks;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.Jobs;
-import io.quorate.txn.api.TransactionManager;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.internal.OwnTransactions;
 import io.quorate.txn.internal.StoredRecord;
+import io.quorate.txn.internal.TransactionManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -47,12 +47,12 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
     /// Starts at once.
     public BackupScheduler(
             Env env,
-            TransactionManager transactions,
+            OldTransactionManager transactions,
             Jobs jobs,
             NodeTasks tasks,
             BackupSchedule schedule) {
         this.env = env;
-        this.transactions = new OwnTransactions(new NodeTransactions(transactions));
+        this.transactions = new OwnTransactions(new TransactionManager(transactions));
         this.tasks = tasks;
         this.schedule = schedule;
         row = ScheduleState.TABLE.row(schedule.name());

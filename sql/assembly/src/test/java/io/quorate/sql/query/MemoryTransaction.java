@@ -5,8 +5,12 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction.LockedRow;
+import io.quorate.txn.internal.Transaction.Program;
+import io.quorate.txn.internal.Transaction.ProgramCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -18,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction alone in the world: a sorted map that can be put back to where a statement began.
-final class MemoryTransaction implements Transaction {
+final class MemoryTransaction implements OldTransaction {
     private final TreeMap<ByteSlice, ByteSlice> values = new TreeMap<>();
     private TreeMap<ByteSlice, ByteSlice> before = new TreeMap<>();
 

@@ -2,7 +2,7 @@ package io.quorate.sql.query;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RowLock;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.internal.AdaptedTransaction;
 import java.util.List;
 import java.util.function.Supplier;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Adds exclusion constraints to a transaction in memory, which has no other to wait for.
 public class WithoutLocks extends AdaptedTransaction {
-    public WithoutLocks(Transaction transaction) {
+    public WithoutLocks(OldTransaction transaction) {
         super(transaction);
     }
 

@@ -9,8 +9,8 @@ import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Knows the schema as another node does, which reads only what changed.
 public final class CatalogFollower {
-    private final NodeTransactions transactions;
+    private final TransactionManager transactions;
     private final CatalogStore store = new CatalogStore(new NoViews());
     private @Nullable Catalog known;
 
-    public CatalogFollower(NodeTransactions transactions) {
+    public CatalogFollower(TransactionManager transactions) {
         this.transactions = transactions;
     }
 
@@ -45,8 +45,8 @@ public final class CatalogFollower {
                 .containsExactlyElementsOf(stored.schemas().stream().map(Schema::objects).toList());
     }
 
-    private <T> T read(Function<InternalTransaction, T> reading) {
-        InternalTransaction transaction =
+    private <T> T read(Function<Transaction, T> reading) {
+        Transaction transaction =
                 transactions.begin(
                         new TransactionOptions(
                                 Isolation.REPEATABLE_READ, LockMode.PESSIMISTIC, true, false, 0));

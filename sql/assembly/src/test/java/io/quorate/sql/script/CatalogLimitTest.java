@@ -16,7 +16,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -67,8 +67,8 @@ class CatalogLimitTest {
             edits.writer(DatabaseDescriptor.FIRST_OID)
                     .putComment(new CommentTarget(CommentTarget.RELATION, table, column), LONG);
         }
-        InternalTransaction transaction =
-                InternalTransaction.of(
+        Transaction transaction =
+                Transaction.of(
                         node.store()
                                 .begin(
                                         new TransactionOptions(

@@ -10,8 +10,9 @@ import io.quorate.sql.api.Session;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,7 @@ class DeadStoragesTest {
     /// Lists the keys of the databases' descriptors and counters.
     private List<ByteSlice> keysOfDatabases() {
         List<ByteSlice> keys = new ArrayList<>();
-        Transaction reader =
+        OldTransaction reader =
                 node.store()
                         .begin(
                                 new TransactionOptions(

@@ -13,7 +13,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -113,8 +113,8 @@ final class InvertedEntriesTest {
         return rows.entries(table.secondary().getFirst(), row, rows.rowKey(row)).getFirst().key();
     }
 
-    private void write(Consumer<Transaction> writes) {
-        Transaction raw = node.store().readAt(node.next());
+    private void write(Consumer<OldTransaction> writes) {
+        OldTransaction raw = node.store().readAt(node.next());
         writes.accept(raw);
         raw.commit(Timestamp.MAX);
     }

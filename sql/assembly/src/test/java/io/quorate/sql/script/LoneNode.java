@@ -26,8 +26,8 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.txn.api.TransactionManager;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.api.OldTransactionManager;
+import io.quorate.txn.internal.TransactionManager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +93,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
     }
 
     public CatalogFollower follower() {
-        return new CatalogFollower(new NodeTransactions(store));
+        return new CatalogFollower(new TransactionManager(store));
     }
 
     /// Engines of one node share its data.
@@ -105,7 +105,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
         return engine(meta, planner, store);
     }
 
-    QuorateSql engine(ClusterMeta meta, Planner planner, TransactionManager transactions) {
+    QuorateSql engine(ClusterMeta meta, Planner planner, OldTransactionManager transactions) {
         MachineEnv.Halt halt =
                 (_, reason, cause) -> {
                     throw new IllegalStateException(reason, cause);

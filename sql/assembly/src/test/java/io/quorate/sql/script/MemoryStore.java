@@ -12,12 +12,21 @@ import io.quorate.sql.query.WithoutLocks;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.InternalTransaction.Nesting;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.Effort;
+import io.quorate.txn.internal.Transaction.LatestRow;
+import io.quorate.txn.internal.Transaction.LockedRow;
+import io.quorate.txn.internal.Transaction.Nesting;
+import io.quorate.txn.internal.Transaction.Piece;
+import io.quorate.txn.internal.Transaction.Program;
+import io.quorate.txn.internal.Transaction.ProgramCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
+import io.quorate.txn.internal.Transaction.View;
+import io.quorate.txn.internal.TransactionManager.Outcome;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -33,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Transactions over one sorted map: each sees what is committed and its own writes, and nothing ever
 /// conflicts.
-public final class MemoryStore implements TransactionManager {
+public final class MemoryStore implements OldTransactionManager {
     /// So small that most tables take several.
     private static final int PROGRAM_ROWS = 5;
 
@@ -70,13 +79,13 @@ public final class MemoryStore implements TransactionManager {
     }
 
     @Override
-    public Transaction begin(TransactionOptions options) {
+    public OldTransaction begin(TransactionOptions options) {
         return new MemoryTransaction(
                 tick(), options.autocommit() || options.lockMode() == LockMode.OPTIMISTIC);
     }
 
     @Override
-    public Transaction readAt(Timestamp snapshot) {
+    public OldTransaction readAt(Timestamp snapshot) {
         return new MemoryTransaction(snapshot, true);
     }
 
@@ -85,7 +94,7 @@ public final class MemoryStore implements TransactionManager {
         return Outcome.COMMITTED;
     }
 
-    private final class MemoryTransaction implements InternalTransaction.Wrapper {
+    private final class MemoryTransaction implements Transaction.Wrapper {
         private final Timestamp start;
         private final boolean isOptimistic;
         // Empty for a deleted key.
@@ -136,7 +145,7 @@ public final class MemoryStore implements TransactionManager {
         }
 
         @Override
-        public InternalTransaction unwrap() {
+        public Transaction unwrap() {
             return new Internal();
         }
 

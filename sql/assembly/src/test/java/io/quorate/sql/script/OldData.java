@@ -9,9 +9,10 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.Transaction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -38,16 +39,16 @@ public final class OldData {
     private OldData() {}
 
     /// Writes the recorded rows into an empty database. Its SQL engines must start afterwards.
-    public static void load(String name, TransactionManager store, ClusterMeta meta) {
+    public static void load(String name, OldTransactionManager store, ClusterMeta meta) {
         meta.allocateIds(IDS);
-        Transaction writer = begin(store);
+        OldTransaction writer = begin(store);
         rows(name).forEach(writer::put);
         writer.commit(Timestamp.MAX);
     }
 
     /// Replaces the loaded rows of one script with those of a script that continues it. The former become history.
-    public static void replace(String loaded, String next, TransactionManager store) {
-        Transaction writer = begin(store);
+    public static void replace(String loaded, String next, OldTransactionManager store) {
+        OldTransaction writer = begin(store);
         rows(loaded).keySet().forEach(writer::delete);
         rows(next).forEach(writer::put);
         writer.commit(Timestamp.MAX);
@@ -97,7 +98,7 @@ public final class OldData {
         }
     }
 
-    private static Transaction begin(TransactionManager store) {
+    private static OldTransaction begin(OldTransactionManager store) {
         return store.begin(
                 new TransactionOptions(
                         Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0));

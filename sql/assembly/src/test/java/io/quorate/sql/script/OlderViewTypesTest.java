@@ -16,7 +16,8 @@ import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,7 +72,7 @@ final class OlderViewTypesTest {
     }
 
     private void replace(ByteSlice descriptor, ByteSlice replacement) {
-        Transaction raw = node.store().readAt(node.next());
+        OldTransaction raw = node.store().readAt(node.next());
         KeyValue row;
         try (Transaction.RowCursor rows =
                 raw.scan(new KeyRange(ByteSlice.utf8("m"), ByteSlice.utf8("n")), false, 0)) {

@@ -17,7 +17,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -328,8 +328,8 @@ final class TableCheckTest {
                 new ByteWriter());
     }
 
-    private void write(Consumer<Transaction> writes) {
-        Transaction raw = node.store().readAt(node.next());
+    private void write(Consumer<OldTransaction> writes) {
+        OldTransaction raw = node.store().readAt(node.next());
         writes.accept(raw);
         raw.commit(Timestamp.MAX);
     }

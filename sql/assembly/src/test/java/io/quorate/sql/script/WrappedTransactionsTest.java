@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.optimize.Planner;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.api.OldTransactionManager;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -54,7 +54,7 @@ class WrappedTransactionsTest {
 
     private static Session open() {
         LoneNode node = new LoneNode();
-        return node.engine(node, new Planner(), wrap(TransactionManager.class, node.store()))
+        return node.engine(node, new Planner(), wrap(OldTransactionManager.class, node.store()))
                 .open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
     }
 
@@ -64,8 +64,8 @@ class WrappedTransactionsTest {
                 (_, method, arguments) -> {
                     try {
                         Object result = method.invoke(target, arguments);
-                        return result instanceof Transaction begun
-                                ? wrap(Transaction.class, begun)
+                        return result instanceof OldTransaction begun
+                                ? wrap(OldTransaction.class, begun)
                                 : result;
                     } catch (InvocationTargetException failed) {
                         throw failed.getCause();

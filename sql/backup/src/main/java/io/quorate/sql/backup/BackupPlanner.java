@@ -16,9 +16,9 @@ import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
 import io.quorate.txn.internal.OwnTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// Chooses the timestamp and the key ranges of a backup. The ranges are those that the catalog names at some time that
 /// the backup covers, which leaves out dropped and temporary tables and uncommitted bulk loads.
 record BackupPlanner(
-        NodeTransactions transactions, CatalogStore store, ClusterMeta meta, RegionClient regions) {
+        TransactionManager transactions,
+        CatalogStore store,
+        ClusterMeta meta,
+        RegionClient regions) {
     private static final int PAGE_BYTES = 256 << 10;
 
     /// Asking more regions one by one would outlast the call. Outdated boundaries only make some tasks remote.
@@ -109,7 +112,7 @@ record BackupPlanner(
     }
 
     private Catalog catalogAt(Timestamp snapshot, @Nullable Catalog known) {
-        InternalTransaction transaction = transactions.readAt(snapshot);
+        Transaction transaction = transactions.readAt(snapshot);
         try {
             return store.load(transaction, known);
         } finally {

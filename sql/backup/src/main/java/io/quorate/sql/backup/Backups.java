@@ -29,15 +29,15 @@ import io.quorate.tso.internal.ClusterClock;
 import io.quorate.tso.internal.RunningTime;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.internal.NodeTransactions;
 import io.quorate.txn.internal.OwnTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A node's [BackupService], and what backups and restores ask of garbage collection and of new connections.
 public final class Backups implements BackupService {
     private final Env env;
-    private final NodeTransactions transactions;
+    private final TransactionManager transactions;
     private final OwnTransactions own;
     private final TimestampOracle oracle;
     private final RegionClient regions;
@@ -55,7 +55,7 @@ public final class Backups implements BackupService {
 
     public Backups(
             Env env,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             SchemaManager schemas,

@@ -3,9 +3,9 @@ package io.quorate.sql.backup;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.RecordTable;
 import io.quorate.txn.internal.StoredRecord;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 
 /// A backup's limit on garbage collection, stored under `bh` and the backup's id. The record outlives the limit by a
@@ -24,19 +24,19 @@ record Hold(Timestamp at, long untilMillis) {
     }
 
     /// Returns those of the backups that still have a record.
-    static List<Long> recorded(InternalTransaction transaction, List<Long> backups) {
+    static List<Long> recorded(Transaction transaction, List<Long> backups) {
         return backups.stream().filter(backup -> row(backup).read(transaction) != null).toList();
     }
 
     /// The lowest timestamp that is held at that time.
-    static Timestamp lowest(InternalTransaction transaction, long nowMillis) {
+    static Timestamp lowest(Transaction transaction, long nowMillis) {
         return TABLE.readAll(transaction).values().stream()
                 .filter(hold -> hold.untilMillis > nowMillis)
                 .map(Hold::at)
                 .reduce(Timestamp.MAX, Timestamp::min);
     }
 
-    static void forgetOld(InternalTransaction transaction) {
+    static void forgetOld(Transaction transaction) {
         long oldestMillis = transaction.start().millis() - REMEMBERED_MILLIS;
         Timestamp named = ClusterIdentity.namedSince(transaction);
         TABLE.deleteIf(

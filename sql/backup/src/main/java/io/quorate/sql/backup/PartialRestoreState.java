@@ -5,9 +5,9 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.Codecs;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.RecordTable;
 import io.quorate.txn.internal.StoredRecord;
+import io.quorate.txn.internal.Transaction;
 
 /// A restore of one database or table, stored under `bi` and its id. It is remembered for a week.
 ///
@@ -23,7 +23,7 @@ record PartialRestoreState(Timestamp start, long firstStorage, int tables, boole
         return TABLE.row(id);
     }
 
-    static void forgetOld(InternalTransaction transaction) {
+    static void forgetOld(Transaction transaction) {
         long oldestMillis = transaction.start().millis() - REMEMBERED_MILLIS;
         TABLE.deleteIf(transaction, (_, state) -> state.start.millis() < oldestMillis);
     }

@@ -11,8 +11,8 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.internal.PartialRestore;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.OwnTransactions;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -64,8 +64,7 @@ final class PartialRestores implements PartialRestore {
         return new Plan(part.prefixes(state.firstStorage()), messages);
     }
 
-    private PartialRestoreState reserve(
-            long id, SelectedPart part, InternalTransaction transaction) {
+    private PartialRestoreState reserve(long id, SelectedPart part, Transaction transaction) {
         RestoreState whole = RestoreState.unfinished(transaction);
         if (whole != null) {
             throw whole.refusal();
@@ -85,7 +84,7 @@ final class PartialRestores implements PartialRestore {
     }
 
     /// Garbage collection takes storage without a name only once it has passed the time of its first rows.
-    private static void hold(long id, PartialRestoreState state, InternalTransaction transaction) {
+    private static void hold(long id, PartialRestoreState state, Transaction transaction) {
         long nowMillis = transaction.start().millis();
         Hold hold = Hold.row(id).read(transaction);
         if (hold == null || hold.untilMillis() - nowMillis < HOLD_MILLIS / 2) {
@@ -134,7 +133,7 @@ final class PartialRestores implements PartialRestore {
     }
 
     private void commit(long id, SelectedPart part, DdlSession session) {
-        InternalTransaction transaction = session.changes().transaction();
+        Transaction transaction = session.changes().transaction();
         Timestamp readAt = transaction.statement().readTimestamp();
         PartialRestoreState state = stateOf(id, transaction);
         if (state.isFinished() || state.tables() != part.storageCount()) {
@@ -152,7 +151,7 @@ final class PartialRestores implements PartialRestore {
                 .toList();
     }
 
-    private static PartialRestoreState stateOf(long id, InternalTransaction transaction) {
+    private static PartialRestoreState stateOf(long id, Transaction transaction) {
         PartialRestoreState state = PartialRestoreState.row(id).read(transaction);
         if (state == null) {
             throw notRunning();

@@ -4,8 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
 import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.StoredRecord;
+import io.quorate.txn.internal.Transaction;
 
 /// The rows that the cluster's restore has written, stored under `bp` from cluster version 4.
 ///
@@ -15,7 +15,7 @@ record RestoreProgress(Timestamp start, JobControl.Restored restored) {
             new StoredRecord<>(ByteSlice.utf8("bp"), Codecs.versioned(1, RestoreProgress.class));
 
     /// Stores this unless the restore has come further, and returns the further of the two.
-    JobControl.Restored advance(InternalTransaction transaction) {
+    JobControl.Restored advance(Transaction transaction) {
         RestoreProgress stored = ROW.read(transaction);
         if (stored != null
                 && stored.start.equals(start)

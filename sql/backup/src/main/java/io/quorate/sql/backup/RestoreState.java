@@ -7,8 +7,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.BackupService;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.StoredRecord;
+import io.quorate.txn.internal.Transaction;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
         FINISHED
     }
 
-    static @Nullable RestoreState unfinished(InternalTransaction transaction) {
+    static @Nullable RestoreState unfinished(Transaction transaction) {
         RestoreState state = ROW.read(transaction);
         return state == null || state.phase == Phase.FINISHED ? null : state;
     }

@@ -29,10 +29,9 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.internal.ClusterClock;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
 import io.quorate.txn.internal.OwnTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +67,7 @@ final class Restores {
 
     Restores(
             Env env,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             SchemaManager schemas,
@@ -153,7 +152,7 @@ final class Restores {
     }
 
     /// Commits a transaction that may write a schema version, in its turn among the schema changes.
-    private <T> T changeCatalog(Function<InternalTransaction, T> body) {
+    private <T> T changeCatalog(Function<Transaction, T> body) {
         return schemas.commitRows(own.options(), body);
     }
 
@@ -227,7 +226,7 @@ final class Restores {
         Events.warning(env, "clock", "a restore moved the oracle's time ahead to " + time);
     }
 
-    private RestoreState close(InternalTransaction transaction, BackupService.Point point) {
+    private RestoreState close(Transaction transaction, BackupService.Point point) {
         RestoreState running = RestoreState.unfinished(transaction);
         if (running != null) {
             if (!running.point().equals(point)) {
@@ -245,7 +244,7 @@ final class Restores {
     }
 
     /// False, with the cluster open again, if a session wrote something before it ended.
-    private boolean beginLoading(InternalTransaction transaction, BackupService.Point point) {
+    private boolean beginLoading(Transaction transaction, BackupService.Point point) {
         RestoreState state = stateOf(transaction, point);
         if (state.phase() != Phase.CLOSING) {
             return true;
@@ -260,15 +259,14 @@ final class Restores {
     }
 
     /// The rows of a dropped table count, since a restored table may have the same id.
-    private static boolean isEmpty(InternalTransaction transaction) {
+    private static boolean isEmpty(Transaction transaction) {
         try (Transaction.RowCursor rows =
                 transaction.statement().scan(KeyRange.prefix(Keys.ROWS), false, 1)) {
             return rows.next() == null && CatalogImage.isEmpty(transaction);
         }
     }
 
-    private static RestoreState stateOf(
-            InternalTransaction transaction, BackupService.Point point) {
+    private static RestoreState stateOf(Transaction transaction, BackupService.Point point) {
         RestoreState state = RestoreState.ROW.read(transaction);
         if (state == null || !state.point().equals(point)) {
             throw notRunning();
@@ -276,8 +274,7 @@ final class Restores {
         return state;
     }
 
-    private static RestoreState loading(
-            InternalTransaction transaction, BackupService.Point point) {
+    private static RestoreState loading(Transaction transaction, BackupService.Point point) {
         RestoreState state = stateOf(transaction, point);
         if (state.phase() != Phase.LOADING) {
             throw notRunning();

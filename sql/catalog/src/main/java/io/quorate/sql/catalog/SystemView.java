@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -124,8 +124,7 @@ public record SystemView(
     /// Rows that are keyed by the oid in their first column.
     public interface StoredRows {
         /// @param oid null for all rows
-        Stream<@Nullable Object[]> read(
-                InternalTransaction transaction, Schema schema, @Nullable Long oid);
+        Stream<@Nullable Object[]> read(Transaction transaction, Schema schema, @Nullable Long oid);
     }
 
     public SystemView(long oid, String schema, String name, List<SystemColumn> columns, Rows rows) {

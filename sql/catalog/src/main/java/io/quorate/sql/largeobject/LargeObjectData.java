@@ -9,8 +9,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -29,7 +28,7 @@ public final class LargeObjectData {
 
     public static final long BYTES_MAX = (long) Integer.MAX_VALUE * PAGE_BYTES;
 
-    private final InternalTransaction transaction;
+    private final Transaction transaction;
     private final ByteSlice header;
     private final ByteSlice prefix;
 
@@ -51,7 +50,7 @@ public final class LargeObjectData {
         }
     }
 
-    LargeObjectData(InternalTransaction transaction, ByteSlice header, ByteSlice prefix) {
+    LargeObjectData(Transaction transaction, ByteSlice header, ByteSlice prefix) {
         this.transaction = transaction;
         this.header = header;
         this.prefix = prefix;

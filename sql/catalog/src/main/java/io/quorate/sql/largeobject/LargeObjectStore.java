@@ -16,8 +16,7 @@ import io.quorate.region.api.VersionQuery;
 import io.quorate.sql.catalog.codec.RoleCodec;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A transaction locks and rewrites an object's header before it changes any row of that object. So writers of one object take
 /// turns, and one with an older snapshot conflicts on the header even if it cannot see the other's pages.
-public record LargeObjectStore(InternalTransaction transaction, long database) {
+public record LargeObjectStore(Transaction transaction, long database) {
     private static final int VERSION = 1;
     private static final int LOCK_BATCH_KEYS = 512;
     private static final int PAGE_BYTES = 64 << 10;

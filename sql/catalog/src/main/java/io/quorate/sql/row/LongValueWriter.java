@@ -6,7 +6,7 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.type.ValueCompression;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class LongValueWriter {
     }
 
     /// Returns the threshold for the rows that a transaction writes now.
-    public static int bytesMin(Env env, InternalTransaction transaction) {
+    public static int bytesMin(Env env, Transaction transaction) {
         if (!transaction.hasAttachedKeys() || !ClusterFeature.LONG_VALUES.isActive(env)) {
             return NEVER;
         }

@@ -12,8 +12,8 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +30,13 @@ public final class CounterStore {
     private static final TransactionOptions OPTIONS =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0);
 
-    private final NodeTransactions transactions;
+    private final TransactionManager transactions;
     private final AtomicLong newestWrite = new AtomicLong();
 
     /// @param counter null if the sequence was never used
     record Reading(@Nullable Counter counter, Timestamp at) {}
 
-    public CounterStore(NodeTransactions transactions) {
+    public CounterStore(TransactionManager transactions) {
         this.transactions = transactions;
     }
 
@@ -60,7 +60,7 @@ public final class CounterStore {
 
     /// Starts a new counter at a position, as part of the transaction that creates it.
     public static void start(
-            InternalTransaction transaction, SequenceDescriptor sequence, SequencePosition at) {
+            Transaction transaction, SequenceDescriptor sequence, SequencePosition at) {
         if (at.called() || at.value() != sequence.first()) {
             put(transaction, sequence.counter(), new Counter(at.value(), at.called(), null));
         }
@@ -69,7 +69,7 @@ public final class CounterStore {
     /// Sets the last values of a standby's sequences, as part of a transaction. A sequence in use is never set back, since the
     /// transaction may overlap the standby's promotion.
     public static void overwrite(
-            InternalTransaction transaction, Map<SequenceDescriptor, Long> lastValues) {
+            Transaction transaction, Map<SequenceDescriptor, Long> lastValues) {
         Function<ByteSlice, @Nullable ByteSlice> rows = rowsOf(transaction, lastValues.keySet());
         lastValues.forEach((sequence, lastValue) -> {
             Counter wanted = new Counter(lastValue, true, null);
@@ -80,7 +80,7 @@ public final class CounterStore {
     }
 
     private static void overwrite(
-            InternalTransaction transaction, SequenceDescriptor sequence, Counter wanted) {
+            Transaction transaction, SequenceDescriptor sequence, Counter wanted) {
         long lastValue = wanted.value();
         ByteSlice stored =
                 transaction.statement().lockNewest(key(sequence.counter()), RowLock.UPDATE);
@@ -96,7 +96,7 @@ public final class CounterStore {
 
     /// Returns where the sequences stand, with what their owners have logged ahead.
     List<SequencePosition> positionsOf(List<SequenceDescriptor> sequences) {
-        InternalTransaction transaction = transactions.begin(OPTIONS);
+        Transaction transaction = transactions.begin(OPTIONS);
         try {
             Function<ByteSlice, @Nullable ByteSlice> rows = rowsOf(transaction, sequences);
             return sequences.stream().map(sequence -> positionIn(rows, sequence)).toList();
@@ -107,7 +107,7 @@ public final class CounterStore {
 
     /// Reads the counters of the sequences together.
     private static Function<ByteSlice, @Nullable ByteSlice> rowsOf(
-            InternalTransaction transaction, Collection<SequenceDescriptor> sequences) {
+            Transaction transaction, Collection<SequenceDescriptor> sequences) {
         List<ByteSlice> keys = sequences.stream().map(each -> key(each.counter())).toList();
         return transaction.statement().get(keys)::get;
     }
@@ -127,7 +127,7 @@ public final class CounterStore {
     }
 
     Reading read(long oid) {
-        InternalTransaction transaction = transactions.begin(OPTIONS);
+        Transaction transaction = transactions.begin(OPTIONS);
         try {
             return new Reading(get(transaction, oid), transaction.start());
         } finally {
@@ -143,7 +143,7 @@ public final class CounterStore {
     private boolean setIf(
             long oid, Predicate<@Nullable Counter> isExpected, @Nullable Counter wanted) {
         for (int attempt = 1; ; attempt++) {
-            InternalTransaction transaction = transactions.begin(OPTIONS);
+            Transaction transaction = transactions.begin(OPTIONS);
             try {
                 Counter found = get(transaction, oid);
                 if (Objects.equals(found, wanted)) {
@@ -179,11 +179,11 @@ public final class CounterStore {
         }
     }
 
-    static void put(InternalTransaction transaction, long oid, Counter counter) {
+    static void put(Transaction transaction, long oid, Counter counter) {
         transaction.statement().put(key(oid), counter.encode());
     }
 
-    private static @Nullable Counter get(InternalTransaction transaction, long oid) {
+    private static @Nullable Counter get(Transaction transaction, long oid) {
         ByteSlice stored = transaction.statement().get(key(oid));
         return stored == null ? null : Counter.decode(stored);
     }

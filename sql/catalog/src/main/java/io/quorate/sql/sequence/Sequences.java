@@ -13,8 +13,8 @@ import io.quorate.common.internal.Periodic;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +54,7 @@ public final class Sequences {
         private final AtomicInteger callers = new AtomicInteger();
     }
 
-    public Sequences(Env env, NodeTransactions transactions) {
+    public Sequences(Env env, TransactionManager transactions) {
         this.env = env;
         releaser = new Periodic(env, "release-sequences");
         this.store = new CounterStore(transactions);
@@ -167,7 +167,7 @@ public final class Sequences {
 
     /// Starts a new sequence where another one stands, as part of the transaction that creates it.
     public void copyPosition(
-            SequenceDescriptor from, SequenceDescriptor to, InternalTransaction transaction) {
+            SequenceDescriptor from, SequenceDescriptor to, Transaction transaction) {
         CounterStore.start(transaction, to, position(from));
     }
 

@@ -17,7 +17,7 @@ import io.quorate.sql.lock.xid.TransactionId;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.WaitGraph.Waiter;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -96,7 +96,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private boolean isUpgrading;
 
     private volatile boolean isPreferredVictim;
-    private volatile @Nullable InternalTransaction transaction;
+    private volatile @Nullable Transaction transaction;
     private volatile @Nullable Thread thread;
 
     public enum Scope {
@@ -636,7 +636,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private Outcome await(LocalClaim request, long boundNanos) {
         boolean isDecided = false;
         try (LockWaiter waiter = newWaiter()) {
-            InternalTransaction open = transaction;
+            Transaction open = transaction;
             if (open != null) {
                 open.releaseLeftoverLocks();
             }
@@ -952,7 +952,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     // For the deadlock detector and pg_locks.
 
     /// The transaction whose row locks count as the session's from now on.
-    public void runs(InternalTransaction current) {
+    public void runs(Transaction current) {
         transaction = current;
     }
 
@@ -973,7 +973,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// From any thread.
     @Nullable Timestamp transactionStart() {
-        InternalTransaction current = transaction;
+        Transaction current = transaction;
         return current == null ? null : current.startedAt();
     }
 

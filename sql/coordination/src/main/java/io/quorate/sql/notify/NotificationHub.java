@@ -11,7 +11,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -52,7 +52,7 @@ public final class NotificationHub {
 
     public NotificationHub(
             Env env,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             TimestampOracle oracle,
             Supplier<List<NodeId>> nodes) {
         this.env = env;

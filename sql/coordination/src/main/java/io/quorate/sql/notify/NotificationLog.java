@@ -14,10 +14,9 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -58,7 +57,7 @@ final class NotificationLog {
     static final long RETAINED_MILLIS = 120_000;
 
     private final Env env;
-    private final NodeTransactions transactions;
+    private final TransactionManager transactions;
     private final TimestampOracle oracle;
     private final LongAdder rowsRead;
 
@@ -67,7 +66,7 @@ final class NotificationLog {
     /// @param order drawn when its commit began
     record Entry(long order, long database, List<Notification> notifications) {}
 
-    NotificationLog(Env env, NodeTransactions transactions, TimestampOracle oracle) {
+    NotificationLog(Env env, TransactionManager transactions, TimestampOracle oracle) {
         this.env = env;
         this.transactions = transactions;
         this.oracle = oracle;
@@ -77,7 +76,7 @@ final class NotificationLog {
     /// Adds the row to a transaction that is about to commit. Returns the limit for that commit, which is extended when it is
     /// asked for again.
     Supplier<Timestamp> append(
-            InternalTransaction transaction, long database, Collection<Notification> sent) {
+            Transaction transaction, long database, Collection<Notification> sent) {
         ByteSlice value = encode(database, sent);
         Timestamp now = oracle.next();
         long seconds = (transaction.requestBytes() + value.length()) / BYTES_PER_SECOND;
@@ -91,8 +90,8 @@ final class NotificationLog {
         commitAlone(transaction -> append(transaction, database, sent));
     }
 
-    private void commitAlone(Function<InternalTransaction, Supplier<Timestamp>> write) {
-        InternalTransaction transaction = begin(false);
+    private void commitAlone(Function<Transaction, Supplier<Timestamp>> write) {
+        Transaction transaction = begin(false);
         try {
             transaction.commit(write.apply(transaction));
         } catch (RuntimeException | Error failure) {
@@ -156,7 +155,7 @@ final class NotificationLog {
         ///
         /// The first call only finds the starting point, and its result is to be ignored.
         List<Entry> next() {
-            InternalTransaction transaction = begin(true);
+            Transaction transaction = begin(true);
             try {
                 Timestamp snapshot = transaction.statement().readTimestamp();
                 Timestamp next = plus(snapshot, COMMIT_MILLIS - PROMPT_MILLIS);
@@ -174,7 +173,7 @@ final class NotificationLog {
             }
         }
 
-        private Map<ByteSlice, Entry> unseen(InternalTransaction transaction, ByteSlice start) {
+        private Map<ByteSlice, Entry> unseen(Transaction transaction, ByteSlice start) {
             Map<ByteSlice, Entry> found = new TreeMap<>();
             List<ByteSlice> late = new ArrayList<>();
             KeyRange range = new KeyRange(start, key(Timestamp.MAX, 0));
@@ -213,7 +212,7 @@ final class NotificationLog {
         }
         Timestamp end = Timestamp.of(safePoint.millis() - RETAINED_MILLIS, 0);
         KeyRange range = new KeyRange(key(Timestamp.ZERO, 0), key(end, 0));
-        InternalTransaction transaction = begin(true);
+        Transaction transaction = begin(true);
         try (Transaction.RowCursor rows = transaction.statement().scan(range, false, 1)) {
             return rows.next() == null ? null : range;
         } finally {
@@ -221,7 +220,7 @@ final class NotificationLog {
         }
     }
 
-    private InternalTransaction begin(boolean readOnly) {
+    private Transaction begin(boolean readOnly) {
         return transactions.begin(
                 new TransactionOptions(
                         Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, readOnly, false, 0));

@@ -8,7 +8,7 @@ import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session.Notification;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -128,8 +128,7 @@ public final class SessionChannels {
     ///
     /// @param transaction null if none has begun
     /// @param commit commits it, at a timestamp not after the given limit, which is asked again only when it is too early
-    public void commit(
-            @Nullable InternalTransaction transaction, Consumer<Supplier<Timestamp>> commit) {
+    public void commit(@Nullable Transaction transaction, Consumer<Supplier<Timestamp>> commit) {
         if (pending.isEmpty()) {
             commit.accept(() -> Timestamp.MAX);
             return;
@@ -164,7 +163,7 @@ public final class SessionChannels {
     }
 
     private void commitNotifications(
-            @Nullable InternalTransaction transaction, Consumer<Supplier<Timestamp>> commit) {
+            @Nullable Transaction transaction, Consumer<Supplier<Timestamp>> commit) {
         if (notifications.isEmpty()) {
             commit.accept(() -> Timestamp.MAX);
         } else if (transaction != null && transaction.hasWrites()) {

@@ -43,10 +43,10 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.internal.LeafTransactions.Leaf;
 import io.quorate.txn.internal.LeafTransactions.Whole;
+import io.quorate.txn.internal.Transaction;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -176,7 +176,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
         session.nestedTables().setListener(check == null ? null : _ -> check.run());
     }
 
-    private InternalTransaction begin(TransactionOptions options) {
+    private Transaction begin(TransactionOptions options) {
         return switch (request.scope()) {
             case InLeaf scope -> {
                 leaf = beginLeaf(scope, options);
@@ -331,7 +331,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
 
     /// Notes whether the next statement of a pipeline can do without a new timestamp.
     private void shareSnapshot(Call call, CompiledPlan plan) {
-        InternalTransaction transaction = transactions.active().current();
+        Transaction transaction = transactions.active().current();
         hasLockedNothing =
                 (isFirstCall || hasLockedNothing)
                         && transaction != null

@@ -62,7 +62,7 @@ import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.utility.StatementDispatcher;
 import io.quorate.sql.type.value.HeapSize;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -660,7 +660,7 @@ public final class SqlSession
     }
 
     private void commitImplicit() {
-        InternalTransaction open = transactions.active().current();
+        Transaction open = transactions.active().current();
         boolean writes = open != null && open.hasWrites();
         long beganNanos = writes ? clock.nanos() : 0;
         String sqlState = null;

@@ -42,7 +42,7 @@ import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.stored.StoredCode;
 import io.quorate.sql.type.SqlType;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

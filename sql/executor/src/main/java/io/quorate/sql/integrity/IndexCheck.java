@@ -15,8 +15,8 @@ import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.VectorKeys;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.StatementAccess;
+import io.quorate.txn.internal.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a secondary index with its table. Every row's entries are looked up, and then the entries are

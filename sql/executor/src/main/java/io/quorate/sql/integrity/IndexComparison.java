@@ -11,8 +11,8 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SessionFormat;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.StatementAccess;
+import io.quorate.txn.internal.Transaction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.ddl.subscription.PublisherCommands;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.sequence.CounterStore;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,8 +78,7 @@ final class SequenceFollower implements AutoCloseable {
     }
 
     /// Writes the result of [#read]. A sequence that the standby lacks is left to the [PublisherWatch].
-    static void write(
-            Map<List<String>, Long> values, Schema schema, InternalTransaction transaction) {
+    static void write(Map<List<String>, Long> values, Schema schema, Transaction transaction) {
         if (values.isEmpty()) {
             return;
         }

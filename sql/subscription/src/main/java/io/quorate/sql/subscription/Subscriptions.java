@@ -15,7 +15,7 @@ import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.session.SubscriberSession;
 import io.quorate.sql.type.datetime.DateTimes;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class Subscriptions implements JobSource {
     /// What the worker of a subscription uses of its node.
     public record Context(
             Env env,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             SchemaManager schemas,
             TemporaryFiles files,
             Publisher.Connector publishers,

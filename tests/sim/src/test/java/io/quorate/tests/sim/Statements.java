@@ -5,7 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import java.util.EnumSet;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class Statements {
     private Statements() {}
 
     /// Runs a statement, again on a newer snapshot if a row is newer than the one it has.
-    public static void run(Transaction transaction, Runnable body) {
+    public static void run(OldTransaction transaction, Runnable body) {
         transaction.beginStatement();
         for (int tries = 1; ; tries++) {
             try {

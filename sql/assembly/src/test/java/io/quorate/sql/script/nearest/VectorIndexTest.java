@@ -8,7 +8,7 @@ import io.quorate.sql.row.VectorKeys.Section;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.MemoryDisk;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -294,7 +294,7 @@ final class VectorIndexTest {
     void theCheckFindsALostKeyInEverySection() {
         for (Section section : Section.values()) {
             t.insert(1);
-            Transaction raw = t.node.store().readAt(t.node.next());
+            OldTransaction raw = t.node.store().readAt(t.node.next());
             raw.delete(t.stored(section).getFirst().key());
             raw.commit(Timestamp.MAX);
             assertThat(t.answer(CHECK)).as("%s", section).contains("XX002");

@@ -11,8 +11,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.VectorKeys;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.RowCursors;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -123,9 +123,7 @@ final class VectorTable implements AutoCloseable {
                                 .find("public", "t", List.of());
         KeyRange range = new VectorKeys(table, table.secondary().getFirst()).range(section);
         return RowCursors.take(
-                InternalTransaction.of(node.store().readAt(node.next()))
-                        .statement()
-                        .scan(range, false, 0),
+                Transaction.of(node.store().readAt(node.next())).statement().scan(range, false, 0),
                 Integer.MAX_VALUE);
     }
 

@@ -17,7 +17,7 @@ import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ final class CollatedIndexTest {
         session.close();
         Catalog catalog = node.follower().follow();
         TableDescriptor table = catalog.tables().iterator().next();
-        Transaction raw = node.store().readAt(node.next());
+        OldTransaction raw = node.store().readAt(node.next());
         List<String> names = new ArrayList<>();
         for (IndexDescriptor index : table.secondary()) {
             if (index.attribute(IndexAttribute.IcuVersion.class) != null) {

@@ -12,7 +12,7 @@ import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -249,7 +249,7 @@ ANALYZE t
         session.close();
         Catalog catalog = node.follower().follow();
         TableDescriptor table = catalog.tables().iterator().next();
-        Transaction raw = node.store().readAt(node.next());
+        OldTransaction raw = node.store().readAt(node.next());
         raw.put(
                 CatalogStore.descriptorOf(table.oid(), catalog).start(),
                 DescriptorCodec.write(

@@ -6,7 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -76,7 +76,7 @@ public final class CatalogEdits {
     ///
     /// @param readAt when the previous version was the newest; the commit fails if it no longer is
     public void writeTo(
-            InternalTransaction transaction, long version, Timestamp readAt, int clusterVersion) {
+            Transaction transaction, long version, Timestamp readAt, int clusterVersion) {
         SortedMap<ByteSlice, Edit> rows = lastByKey(size());
         rows.forEach((key, edit) -> transaction.statement().overwrite(key, edit.value(), readAt));
         transaction

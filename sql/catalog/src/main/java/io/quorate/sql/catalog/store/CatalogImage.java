@@ -11,8 +11,7 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.codec.DatabaseCodec;
 import io.quorate.sql.catalog.codec.RoleCodec;
 import io.quorate.sql.internal.login.HostRules;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,7 @@ public final class CatalogImage {
     private CatalogImage() {}
 
     /// Whether users have created nothing. The initial databases and the first superuser may have been altered.
-    public static boolean isEmpty(InternalTransaction transaction) {
+    public static boolean isEmpty(Transaction transaction) {
         Set<ByteSlice> builtIn = new TreeSet<>(Set.of(SUPERUSER_KEY));
         DatabaseDescriptor.INITIAL.forEach(
                 each -> builtIn.add(CatalogRow.DATABASES.key(each.oid())));
@@ -46,7 +45,7 @@ public final class CatalogImage {
 
     /// Closes all databases of an [empty][#isEmpty] catalog to new connections, or opens those that were open at first.
     public static void allowConnections(
-            CatalogStore store, InternalTransaction transaction, boolean allowed) {
+            CatalogStore store, Transaction transaction, boolean allowed) {
         Catalog catalog = store.load(transaction);
         for (DatabaseDescriptor initial : DatabaseDescriptor.INITIAL) {
             DatabaseDescriptor database = catalog.database(initial.oid());
@@ -73,7 +72,7 @@ public final class CatalogImage {
     /// its password if it has one, and the cluster its host rules, so that a restore neither
     /// opens a cluster nor locks its operator out.
     public static void replace(
-            CatalogStore store, InternalTransaction transaction, Map<ByteSlice, ByteSlice> rows) {
+            CatalogStore store, Transaction transaction, Map<ByteSlice, ByteSlice> rows) {
         VersionRow source = VersionRow.decode(rows.get(CatalogStore.VERSION_KEY));
         long version = Math.max(store.version(transaction), source.schemaVersion());
         ByteSlice ownSuperuser = transaction.statement().get(SUPERUSER_KEY);
@@ -113,7 +112,7 @@ public final class CatalogImage {
         return new KeyRange(CatalogStore.VERSION_KEY, CatalogStore.VERSION_KEY.successor());
     }
 
-    private static List<ByteSlice> objectKeys(InternalTransaction transaction) {
+    private static List<ByteSlice> objectKeys(Transaction transaction) {
         List<ByteSlice> keys = new ArrayList<>();
         try (Transaction.RowCursor rows = transaction.statement().scan(ALL, false, 0)) {
             for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {
@@ -133,8 +132,7 @@ public final class CatalogImage {
                 && !CatalogRow.CHANGES.has(key);
     }
 
-    private static void putVersion(
-            InternalTransaction transaction, long version, int clusterVersion) {
+    private static void putVersion(Transaction transaction, long version, int clusterVersion) {
         transaction
                 .statement()
                 .put(CatalogStore.VERSION_KEY, new VersionRow(version, clusterVersion).encode());

@@ -10,9 +10,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,13 +68,13 @@ public final class CatalogStore {
     }
 
     /// The version of the schema in the transaction's snapshot, which [#load] would read.
-    public long version(InternalTransaction transaction) {
+    public long version(Transaction transaction) {
         ByteSlice value = transaction.statement().get(VERSION_KEY);
         return value == null ? 0 : version(value);
     }
 
     /// The cluster version of the last schema change in the transaction's snapshot; 0 before version 4.
-    public static int clusterVersion(InternalTransaction transaction) {
+    public static int clusterVersion(Transaction transaction) {
         return VersionRow.decode(transaction.statement().get(VERSION_KEY)).clusterVersion();
     }
 
@@ -93,7 +92,7 @@ public final class CatalogStore {
     }
 
     /// The whole catalog in the transaction's snapshot.
-    public Catalog load(InternalTransaction transaction) {
+    public Catalog load(Transaction transaction) {
         return loadWhole(transaction, Catalog.initial(systemViews));
     }
 
@@ -114,7 +113,7 @@ public final class CatalogStore {
     /// Visits each table descriptor, and the oid of each database descriptor, that was committed after `since` and up to `until`. Throws SNAPSHOT_TOO_OLD if
     /// garbage collection has passed `since`.
     public static void forEachVersion(
-            NodeTransactions transactions,
+            TransactionManager transactions,
             Timestamp since,
             Timestamp until,
             Consumer<TableDescriptor> tables,
@@ -142,7 +141,7 @@ public final class CatalogStore {
 
     /// @param similar whose descriptors serve where they are equal, so that readers of old versions do not each hold
     ///     a copy of the catalog
-    private Catalog loadWhole(InternalTransaction transaction, Catalog similar) {
+    private Catalog loadWhole(Transaction transaction, Catalog similar) {
         StoredCatalog objects = new StoredCatalog(Catalog.initial(systemViews), similar);
         long version = 0;
         for (KeyRange part : DESCRIPTORS) {
@@ -161,7 +160,7 @@ public final class CatalogStore {
 
     /// The catalog in the transaction's snapshot, read as what changed since a version that is known. The
     /// transaction has changed none of it.
-    public Catalog load(InternalTransaction transaction, @Nullable Catalog known) {
+    public Catalog load(Transaction transaction, @Nullable Catalog known) {
         return load(transaction, known, () -> transaction);
     }
 
@@ -169,9 +168,7 @@ public final class CatalogStore {
     ///
     /// @param present gives a reader whose snapshot has the known version or a later one
     public Catalog load(
-            InternalTransaction transaction,
-            @Nullable Catalog known,
-            Supplier<InternalTransaction> present) {
+            Transaction transaction, @Nullable Catalog known, Supplier<Transaction> present) {
         if (known == null) {
             return load(transaction);
         }
@@ -196,7 +193,7 @@ public final class CatalogStore {
 
     /// The keys that changed between two versions; null if not all of that is noted.
     private static @Nullable Set<ByteSlice> changed(
-            InternalTransaction transaction, long from, long until) {
+            Transaction transaction, long from, long until) {
         if (until - from > CatalogEdits.VERSIONS_NOTED) {
             return null;
         }

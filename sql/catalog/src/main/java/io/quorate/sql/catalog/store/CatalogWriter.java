@@ -14,8 +14,7 @@ import io.quorate.sql.catalog.codec.ObjectFormat;
 import io.quorate.sql.catalog.codec.RoleCodec;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,7 @@ public final class CatalogWriter {
     /// Removes a database with every row in its scope.
     ///
     /// @param reader sees the committed rows
-    public void remove(DatabaseDescriptor database, InternalTransaction reader) {
+    public void remove(DatabaseDescriptor database, Transaction reader) {
         long oid = database.oid();
         boolean isInitial = DatabaseDescriptor.INITIAL.stream().anyMatch(each -> each.oid() == oid);
         write(CatalogRow.DATABASES.key(oid), isInitial ? DatabaseCodec.write(null) : null);

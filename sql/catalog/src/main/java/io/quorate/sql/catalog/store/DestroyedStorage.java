@@ -5,7 +5,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 
 /// The highest safe point at which garbage collection has decided to delete storage that no catalog names.
 ///
@@ -19,7 +19,7 @@ public final class DestroyedStorage {
     private DestroyedStorage() {}
 
     /// Storage that lost its name, or got its first row, at or after this timestamp is whole.
-    public static Timestamp read(InternalTransaction reader) {
+    public static Timestamp read(Transaction reader) {
         ByteSlice value = reader.statement().get(KEY);
         if (value == null) {
             return Timestamp.ZERO;
@@ -33,8 +33,7 @@ public final class DestroyedStorage {
     }
 
     /// @param readAt the snapshot of [#read]
-    public static void write(
-            InternalTransaction transaction, Timestamp safePoint, Timestamp readAt) {
+    public static void write(Transaction transaction, Timestamp safePoint, Timestamp readAt) {
         ByteWriter out = new ByteWriter(16);
         out.putByte(FORM);
         out.putLong(safePoint.value());

@@ -17,8 +17,8 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The tables that schema changes have dropped, truncated, transformed or brought back, and the dropped schemas and
 /// databases, and each DROP OWNED and REASSIGN OWNED. Each such change overwrites one key, so the log is that key's versions, and garbage collection trims it.
-public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
+public record RemovalLog(TransactionManager transactions, RegionClient regions) {
     static final ByteSlice KEY = ByteSlice.utf8("mi");
     private static final int FORM = 1;
 
@@ -84,7 +84,7 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
 
     /// @param readAt when the previous schema version was the newest
     public static void append(
-            InternalTransaction transaction,
+            Transaction transaction,
             List<Entry> entries,
             List<OwnedChange> owned,
             Timestamp readAt) {

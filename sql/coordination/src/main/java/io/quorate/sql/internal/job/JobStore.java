@@ -5,10 +5,10 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
 import io.quorate.txn.internal.OwnTransactions;
 import io.quorate.txn.internal.RecordTable;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -26,7 +26,7 @@ final class JobStore {
     /// @param content always empty
     record Row(long expiryMillis, @Fixed long owner, ByteSlice content) {}
 
-    JobStore(NodeTransactions transactions) {
+    JobStore(TransactionManager transactions) {
         this.transactions =
                 new OwnTransactions(transactions).retrying(ATTEMPTS_MAX, JobStore::isRetried);
     }
@@ -52,7 +52,7 @@ final class JobStore {
     }
 
     /// Runs an idempotent transaction, again after a conflict or an unknown outcome.
-    private <T> T call(Function<InternalTransaction, T> body) {
+    private <T> T call(Function<Transaction, T> body) {
         try {
             return transactions.call(body);
         } catch (QuorateException error) {

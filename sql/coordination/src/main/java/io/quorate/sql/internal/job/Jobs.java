@@ -8,7 +8,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.lock.SessionLocks;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -32,7 +32,7 @@ public final class Jobs {
             Env env,
             RegionClient regions,
             int processors,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             Supplier<List<NodeId>> nodes,
             Supplier<SessionLocks> locks) {
         this.env = env;

@@ -7,7 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.lock.node.LockLease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -85,8 +85,7 @@ public final class TransactionId {
     }
 
     /// @param hasWritten whether the transaction has written or locked anything
-    public void endStatement(
-            InternalTransaction transaction, Isolation isolation, boolean hasWritten) {
+    public void endStatement(Transaction transaction, Isolation isolation, boolean hasWritten) {
         boolean hasStarted = transaction.startedAt() != null;
         if (hasWritten && !isWriter) {
             beginWrite();
@@ -100,7 +99,7 @@ public final class TransactionId {
     }
 
     /// Assigns the id, which the transaction must not have yet.
-    public Timestamp assign(InternalTransaction transaction, Isolation isolation) {
+    public Timestamp assign(Transaction transaction, Isolation isolation) {
         Check.that(assigned == null, "a transaction has one id");
         Timestamp start = transaction.start();
         ClusterIds.Assigned own = reserved;
@@ -121,7 +120,7 @@ public final class TransactionId {
     }
 
     /// Above READ COMMITTED a transaction can neither read nor replace a version from after its start.
-    private boolean isStartCurrent(InternalTransaction transaction, Isolation isolation) {
+    private boolean isStartCurrent(Transaction transaction, Isolation isolation) {
         return isolation != Isolation.READ_COMMITTED
                 || !(isStartOld || transaction.hasSpareStart() || transaction.hasReadPastStart());
     }
@@ -147,7 +146,7 @@ public final class TransactionId {
     ///
     /// @param limit gives the last timestamp at which it may commit
     public Timestamp commit(
-            InternalTransaction transaction,
+            Transaction transaction,
             Supplier<Timestamp> limit,
             Function<Supplier<Timestamp>, Timestamp> commit) {
         if (assigned != null) {
@@ -165,7 +164,7 @@ public final class TransactionId {
         }
     }
 
-    private void beginCommit(InternalTransaction transaction, ClusterIds.Assigned own) {
+    private void beginCommit(Transaction transaction, ClusterIds.Assigned own) {
         if (!own.mayCommit()) {
             throw new QuorateException(
                             ErrorCode.SERIALIZATION_FAILURE,

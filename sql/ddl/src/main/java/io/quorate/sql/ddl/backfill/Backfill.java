@@ -36,8 +36,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -162,8 +161,7 @@ public final class Backfill {
     /// Runs a build that belongs to the session's transaction.
     ///
     /// @param plan as [BuildOwner#plan]
-    void runExclusive(
-            InternalTransaction reader, RowMapping mapping, Supplier<@Nullable BuildPlan> plan) {
+    void runExclusive(Transaction reader, RowMapping mapping, Supplier<@Nullable BuildPlan> plan) {
         changes.loads().place(mapping.target().table());
         TableDescriptor source = mapping.source().table();
         BuildOwner owner =
@@ -185,7 +183,7 @@ public final class Backfill {
                     }
 
                     @Override
-                    public InternalTransaction reader() {
+                    public Transaction reader() {
                         return reader;
                     }
 

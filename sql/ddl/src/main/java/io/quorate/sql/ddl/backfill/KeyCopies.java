@@ -10,8 +10,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.LongPieces;
 import io.quorate.sql.row.LongReference;
 import io.quorate.sql.row.LongValueReader;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -21,7 +20,7 @@ public final class KeyCopies {
 
     /// @param to has the indexes of `from` in the same order, under prefixes that no committed schema knows
     public static void copy(
-            InternalTransaction source, TableDescriptor from, TableDescriptor to, KeySink target) {
+            Transaction source, TableDescriptor from, TableDescriptor to, KeySink target) {
         List<ByteSlice> oldPrefixes = Keys.prefixesOf(from);
         List<ByteSlice> newPrefixes = Keys.prefixesOf(to);
         for (int i = 0; i < oldPrefixes.size(); i++) {
@@ -32,18 +31,13 @@ public final class KeyCopies {
     }
 
     /// @param to the oid of a database that no committed catalog has
-    public static void copyLargeObjects(
-            InternalTransaction source, long from, long to, KeySink target) {
+    public static void copyLargeObjects(Transaction source, long from, long to, KeySink target) {
         copy(source, Keys.ofLargeObjects(from), Keys.ofLargeObjects(to), false, target);
     }
 
     /// @param hasRows whether the keys are rows, which may have long values
     private static void copy(
-            InternalTransaction source,
-            ByteSlice from,
-            ByteSlice to,
-            boolean hasRows,
-            KeySink target) {
+            Transaction source, ByteSlice from, ByteSlice to, boolean hasRows, KeySink target) {
         LongValueReader longValues = LongValueReader.of(source.statement());
         BiConsumer<ByteSlice, ByteSlice> add =
                 (key, value) -> {

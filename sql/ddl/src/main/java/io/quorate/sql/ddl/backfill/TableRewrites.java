@@ -14,7 +14,7 @@ import io.quorate.sql.exec.backfill.RowMapping;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.cast.Casts;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +116,7 @@ public final class TableRewrites {
     ///
     /// @param using as for [#rewrite]
     public static void refill(
-            InternalTransaction source,
+            Transaction source,
             TableDescriptor older,
             TableDescriptor table,
             Map<Integer, Expression> using,
@@ -158,7 +158,7 @@ public final class TableRewrites {
     }
 
     private static void load(
-            InternalTransaction source,
+            Transaction source,
             TableDescriptor from,
             TableDescriptor to,
             Map<Integer, Expression> using,

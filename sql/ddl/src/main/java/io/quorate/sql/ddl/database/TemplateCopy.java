@@ -14,7 +14,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.load.PageWriter;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.Map;
 
 /// Copies the objects and rows of a database into a new one. The objects get new ids. Rows and index
@@ -40,7 +40,7 @@ final class TemplateCopy {
         SchemaObjects copies = objects.renumbered(numbers);
         changes.changeIn(database.oid(), _ -> copies);
         changes.loads().placeChanges();
-        InternalTransaction transaction = changes.transaction();
+        Transaction transaction = changes.transaction();
         for (SequenceDescriptor sequence : objects.sequences().values()) {
             sequences.copyPosition(
                     sequence, copyOf(sequence.oid(), copies.sequences()), transaction);

@@ -19,7 +19,7 @@ import io.quorate.sql.exec.backfill.BuildPlan;
 import io.quorate.sql.exec.backfill.RowMapping;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -49,7 +49,7 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
     private final Runnable awaitWriters;
 
     /// Runs until the round's entries are loaded, so that garbage collection keeps the writers' deletions.
-    private @Nullable InternalTransaction snapshot;
+    private @Nullable Transaction snapshot;
 
     private JobRecord begun = JobRecord.begun(0);
     private long rowsScanned;
@@ -152,7 +152,7 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
     @Override
     public Round beginRound() {
         releaseSnapshot();
-        InternalTransaction reader = schemas.beginOptimistic();
+        Transaction reader = schemas.beginOptimistic();
         snapshot = reader;
         begun = JobRecord.read(reader, indexOid);
         KeyRange range = mapping.sourceRange();
@@ -172,7 +172,7 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
     /// Leaves the record alone if another node that runs the same job has changed it.
     @Override
     public void checkpoint(ByteSlice next) {
-        InternalTransaction transaction = schemas.beginOptimistic();
+        Transaction transaction = schemas.beginOptimistic();
         try {
             if (JobRecord.read(transaction, indexOid).equals(begun)) {
                 new JobRecord(begun.replaces(), next, rowsScanned, null)

@@ -8,7 +8,7 @@ import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ final class EntryRepair {
     /// duplicate.
     boolean advance() {
         List<ByteSlice> batch = rowKeys.stream().limit(batchRows).toList();
-        InternalTransaction transaction = schemas.beginOptimistic();
+        Transaction transaction = schemas.beginOptimistic();
         try {
             transaction.setLockTimeout(LOCK_TIMEOUT_MILLIS);
             List<@Nullable ByteSlice> stored = KeyReader.tryRead(transaction.statement(), batch);
@@ -113,7 +113,7 @@ final class EntryRepair {
     }
 
     /// Entries are never stale, so one that names another row proves a duplicate in this snapshot.
-    private void writeMissing(InternalTransaction transaction, Map<ByteSlice, Wanted> wanted) {
+    private void writeMissing(Transaction transaction, Map<ByteSlice, Wanted> wanted) {
         Map<ByteSlice, ByteSlice> present =
                 transaction.statement().get(List.copyOf(wanted.keySet()));
         wanted.forEach((key, each) -> {

@@ -23,7 +23,7 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -206,7 +206,7 @@ final class IndexJob {
 
     /// Throws 53000 if the backfill has been resumed too often without getting further.
     private void countResumption(IndexDescriptor index) {
-        InternalTransaction transaction = schemas.beginOptimistic();
+        Transaction transaction = schemas.beginOptimistic();
         try {
             if (JobRecord.countResumption(transaction, indexOid) > RESUMPTIONS_MAX) {
                 throw new QuorateException(
@@ -269,7 +269,7 @@ final class IndexJob {
 
     /// Null for a new index.
     private @Nullable IndexDescriptor replaced(TableDescriptor table) {
-        InternalTransaction reader = schemas.begin(true);
+        Transaction reader = schemas.begin(true);
         try {
             long oid = JobRecord.read(reader, indexOid).replaces();
             return oid == 0 ? null : table.index(oid);
@@ -339,7 +339,7 @@ final class IndexJob {
 
     /// Also those of builds that other schema changes ended. What is missed now goes with the next job.
     private void deleteRecords() {
-        InternalTransaction transaction = schemas.beginOptimistic();
+        Transaction transaction = schemas.beginOptimistic();
         try {
             Catalog catalog = schemas.catalogAt(transaction);
             JobRecord.deleteUnless(transaction, index -> isBeingBuilt(index, catalog));

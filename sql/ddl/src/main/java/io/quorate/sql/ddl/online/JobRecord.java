@@ -3,8 +3,8 @@ package io.quorate.sql.ddl.online;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Codecs;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.RecordTable;
+import io.quorate.txn.internal.Transaction;
 import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +24,12 @@ record JobRecord(
     }
 
     /// A build without a record starts from the first row.
-    static JobRecord read(InternalTransaction transaction, long index) {
+    static JobRecord read(Transaction transaction, long index) {
         return Objects.requireNonNullElse(TABLE.row(index).read(transaction), begun(0));
     }
 
     /// Counts one more resumption, and returns their number.
-    static int countResumption(InternalTransaction transaction, long index) {
+    static int countResumption(Transaction transaction, long index) {
         JobRecord record = read(transaction, index);
         int count = Objects.requireNonNullElse(record.resumptions, 0) + 1;
         new JobRecord(record.replaces, record.nextKey, record.rowsDone, count)
@@ -37,12 +37,12 @@ record JobRecord(
         return count;
     }
 
-    void write(InternalTransaction transaction, long index) {
+    void write(Transaction transaction, long index) {
         TABLE.row(index).write(transaction, this);
     }
 
     /// Deletes the records of the indexes that are not being built.
-    static void deleteUnless(InternalTransaction transaction, LongPredicate isBeingBuilt) {
+    static void deleteUnless(Transaction transaction, LongPredicate isBeingBuilt) {
         TABLE.deleteIf(transaction, (index, _) -> !isBeingBuilt.test(index.getLong(0)));
     }
 }

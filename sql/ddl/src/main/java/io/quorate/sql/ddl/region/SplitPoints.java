@@ -5,8 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.internal.SizeLimits;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -16,10 +15,10 @@ import java.util.TreeSet;
 /// Chooses the keys for SPLIT AT RANDOM, which is meant for testing: besides borders between rows, it makes
 /// empty regions before, between and after them.
 final class SplitPoints {
-    private final InternalTransaction transaction;
+    private final Transaction transaction;
     private final SplittableRandom random;
 
-    SplitPoints(InternalTransaction transaction, long seed) {
+    SplitPoints(Transaction transaction, long seed) {
         this.transaction = transaction;
         this.random = new SplittableRandom(seed);
     }

@@ -17,8 +17,8 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster's past, as far as garbage collection has left it.
 public record History(
-        NodeTransactions transactions,
+        TransactionManager transactions,
         RegionClient regions,
         SchemaManager schemas,
         ClusterMeta meta) {
@@ -39,7 +39,7 @@ public record History(
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
 
     /// A database at one timestamp. Its reader holds garbage collection back until it is closed.
-    record Snapshot(History history, Timestamp at, InternalTransaction reader, Schema schema)
+    record Snapshot(History history, Timestamp at, Transaction reader, Schema schema)
             implements AutoCloseable {
         RestoreSource source() {
             return sourceOf(schema.databaseOid());
@@ -65,7 +65,7 @@ public record History(
     record Drop(long object, RemovalLog.Commit commit, Set<Long> tables, Set<Long> untouched) {}
 
     Snapshot open(Timestamp at, long database) {
-        InternalTransaction reader = transactions.beginAt(READER, at);
+        Transaction reader = transactions.beginAt(READER, at);
         boolean isOpen = false;
         try {
             Snapshot snapshot =
@@ -169,7 +169,7 @@ public record History(
 
     /// Whether garbage collection has left alone the storage that lost its name at this timestamp.
     boolean keepsStorageDroppedAt(Timestamp dropped) {
-        InternalTransaction reader = schemas.begin(true);
+        Transaction reader = schemas.begin(true);
         try {
             return !DestroyedStorage.read(reader).isAfter(dropped);
         } finally {
@@ -179,7 +179,7 @@ public record History(
 
     /// Where a sequence stands now, with what its owner has logged ahead.
     SequencePosition storedPositionOf(SequenceDescriptor sequence) {
-        InternalTransaction reader = schemas.begin(true);
+        Transaction reader = schemas.begin(true);
         try {
             return CounterStore.positionIn(reader.statement()::get, sequence);
         } finally {

@@ -25,7 +25,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.largeobject.LargeObject;
 import io.quorate.sql.largeobject.LargeObjectStore;
 import io.quorate.sql.parse.print.Identifiers;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -335,7 +335,7 @@ final class RestoredRoles {
     /// Gives the large objects of a restored database their live roles. Returns whether the database
     /// is a copy, and one of its objects has other rights now or is gone.
     boolean translateLargeObjects(long database) {
-        InternalTransaction transaction = session.changes().transaction();
+        Transaction transaction = session.changes().transaction();
         LargeObjectStore store = new LargeObjectStore(transaction, database);
         LargeObjectStore original = new LargeObjectStore(transaction, past.databaseOid());
         boolean isCopy = source.isOwnPast() && database != past.databaseOid();

@@ -18,7 +18,7 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -182,7 +182,7 @@ final class Undrop {
 
     /// The transaction goes on to read the table's storage, so it must see the last writes there.
     private void requireSnapshotAfter(Timestamp dropped) {
-        InternalTransaction transaction = changes.transaction();
+        Transaction transaction = changes.transaction();
         if (!changes.keepsSnapshot()) {
             transaction.beginStatement();
         } else if (transaction.statement().readTimestamp().isBefore(dropped)) {

@@ -17,7 +17,7 @@ import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.RoleStatement.GrantRights;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -130,7 +130,7 @@ public final class LargeObjectChanges {
     /// Reads all that has committed by now, at any isolation level.
     private <T> T readDependents(
             long role, long database, Function<Stream<LargeObject>, T> reader) {
-        InternalTransaction transaction = changes.transaction();
+        Transaction transaction = changes.transaction();
         Supplier<T> read =
                 () -> {
                     try (Stream<LargeObject> all =

@@ -15,7 +15,7 @@ import io.quorate.sql.catalog.store.CatalogWriter;
 import io.quorate.sql.catalog.store.RemovalLog.OwnedChange;
 import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.ddl.placement.RuleChange;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -160,8 +160,7 @@ public final class CatalogOverlay {
     /// Writes the changes as the version after the base, and returns that version.
     ///
     /// @param newest says when the base was the newest version; the commit fails if it no longer is
-    NewVersion writeTo(
-            InternalTransaction transaction, SchemaManager.Newest newest, int clusterVersion) {
+    NewVersion writeTo(Transaction transaction, SchemaManager.Newest newest, int clusterVersion) {
         Check.that(
                 newest.catalog().version() <= base.version(),
                 "a new version follows the newest one");

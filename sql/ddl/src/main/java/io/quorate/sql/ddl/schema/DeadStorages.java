@@ -14,8 +14,7 @@ import io.quorate.sql.ddl.schema.OrphanedPrefixes.Orphan;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +51,7 @@ public final class DeadStorages implements Graveyard {
 
     @Override
     public List<KeyRange> deadSince(Timestamp safePoint) {
-        InternalTransaction transaction = schemas.begin(true);
+        Transaction transaction = schemas.begin(true);
         try {
             Timestamp now = transaction.statement().readTimestamp();
             NavigableSet<ByteSlice> unknown = prefixes(transaction);
@@ -130,11 +129,11 @@ public final class DeadStorages implements Graveyard {
     }
 
     /// Fails if a schema change has adopted storage since the reader's snapshot.
-    private void recordDecision(Timestamp safePoint, InternalTransaction reader) {
+    private void recordDecision(Timestamp safePoint, Transaction reader) {
         if (!safePoint.isAfter(DestroyedStorage.read(reader))) {
             return;
         }
-        InternalTransaction writer = schemas.beginOptimistic();
+        Transaction writer = schemas.beginOptimistic();
         try {
             DestroyedStorage.write(writer, safePoint, reader.statement().readTimestamp());
             writer.commit(Timestamp.MAX);
@@ -154,7 +153,7 @@ public final class DeadStorages implements Graveyard {
         if (ranges.stream().map(KeyRange::start).noneMatch(orphans.byPrefix()::containsKey)) {
             return;
         }
-        InternalTransaction reader = schemas.begin(true);
+        Transaction reader = schemas.begin(true);
         try {
             orphans.load(reader);
             ranges.forEach(range -> orphans.byPrefix().remove(range.start()));
@@ -165,7 +164,7 @@ public final class DeadStorages implements Graveyard {
     }
 
     /// The prefixes under which there are rows: a look at the first key behind each.
-    private static NavigableSet<ByteSlice> prefixes(InternalTransaction transaction) {
+    private static NavigableSet<ByteSlice> prefixes(Transaction transaction) {
         NavigableSet<ByteSlice> found = new TreeSet<>();
         ByteSlice from = ROWS.start();
         while (from != null) {

@@ -4,9 +4,9 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.RecordTable;
 import io.quorate.txn.internal.StoredRecord;
+import io.quorate.txn.internal.Transaction;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,7 @@ final class OrphanedPrefixes {
     }
 
     /// Replaces the state by the stored one, if there is any.
-    void load(InternalTransaction reader) {
+    void load(Transaction reader) {
         storedCheck = CHECK.read(reader);
         if (storedCheck != null) {
             check = storedCheck;
@@ -72,7 +72,7 @@ final class OrphanedPrefixes {
                 || (orphans.equals(storedOrphans) && (orphans.isEmpty() || isCheckStored))) {
             return;
         }
-        InternalTransaction writer = schemas.beginOptimistic();
+        Transaction writer = schemas.beginOptimistic();
         try {
             CHECK.overwrite(writer, check, readAt);
             for (ByteSlice prefix : storedOrphans.keySet()) {

@@ -6,9 +6,9 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.ReferenceTable;
 import io.quorate.txn.internal.ReferenceTables;
+import io.quorate.txn.internal.Transaction;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ public final class ReferenceCatalog implements ReferenceTables.Source {
     }
 
     /// Tells a schema change's transaction of the existing tables that gain or lose the option, or whose rows move to other keys.
-    static void declareChanges(Catalog before, Catalog after, InternalTransaction transaction) {
+    static void declareChanges(Catalog before, Catalog after, Transaction transaction) {
         for (Change<Long, TableDescriptor> change : after.tablesChangedSince(before)) {
             ReferenceTable old = definitionOf(change.before());
             ReferenceTable now = definitionOf(change.after());

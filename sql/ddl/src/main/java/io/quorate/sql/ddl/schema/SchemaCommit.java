@@ -7,7 +7,7 @@ import io.quorate.sql.ddl.schema.CatalogOverlay.NewVersion;
 import io.quorate.sql.ddl.schema.SchemaManager.Newest;
 import io.quorate.sql.lock.model.SchemaHint;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,11 +64,11 @@ public final class SchemaCommit {
             return;
         }
         changes.loads().placeAfterRollback();
-        InternalTransaction transaction = changes.transaction();
+        Transaction transaction = changes.transaction();
         StorageChanges storageChanges = changes.storageChanges();
         publisher.lockVersion();
         Newest newest = manager.catchUp(publisher.locks());
-        InternalTransaction reader = manager.begin(true);
+        Transaction reader = manager.begin(true);
         try {
             changes.locks().follow(newest.catalog());
             changes.locks().requireValid();

@@ -21,7 +21,7 @@ import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -71,7 +71,7 @@ public final class SchemaLocks {
 
     private final SchemaManager manager;
     private final SchemaPublisher publisher;
-    private final InternalTransaction transaction;
+    private final Transaction transaction;
     private final boolean keepsSnapshot;
     private final TemporaryObjects temporary;
     private final CatalogOverlay overlay;
@@ -99,7 +99,7 @@ public final class SchemaLocks {
     SchemaLocks(
             SchemaManager manager,
             SchemaPublisher publisher,
-            InternalTransaction transaction,
+            Transaction transaction,
             boolean keepsSnapshot,
             TemporaryObjects temporary,
             CatalogOverlay overlay,
@@ -525,7 +525,7 @@ public final class SchemaLocks {
             return;
         }
         requireInSnapshot(table);
-        InternalTransaction now = manager.begin(true);
+        Transaction now = manager.begin(true);
         try {
             SnapshotCheck.requireSameRows(table, manager.readAt(snapshot), now);
         } finally {

@@ -31,8 +31,8 @@ import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.PageLoader;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -53,7 +53,7 @@ public final class SchemaManager {
     private static final int LEASE_TRIES = 3;
 
     private final Env env;
-    private final NodeTransactions transactions;
+    private final TransactionManager transactions;
     private final TimestampOracle oracle;
     private final ClusterMeta meta;
     private final CatalogStore store;
@@ -79,7 +79,7 @@ public final class SchemaManager {
     /// @param backgroundLocks opens the locks of a task that has no session
     public SchemaManager(
             Env env,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             CatalogStore store,
@@ -142,7 +142,7 @@ public final class SchemaManager {
     }
 
     /// The catalog in a transaction's snapshot.
-    public Catalog catalogAt(InternalTransaction transaction) {
+    public Catalog catalogAt(Transaction transaction) {
         return catalogAt(transaction, leases.current());
     }
 
@@ -151,12 +151,12 @@ public final class SchemaManager {
         return catalogAt(readAt(snapshot));
     }
 
-    /// As [NodeTransactions#readAt].
-    public InternalTransaction readAt(Timestamp snapshot) {
+    /// As [TransactionManager#readAt].
+    public Transaction readAt(Timestamp snapshot) {
         return transactions.readAt(snapshot);
     }
 
-    /// As [NodeTransactions#export].
+    /// As [TransactionManager#export].
     public VersionQuery.Result versions(VersionQuery query) {
         return transactions.export(query);
     }
@@ -171,7 +171,7 @@ public final class SchemaManager {
     }
 
     /// @param known another committed version, so that only the differences are read
-    public Catalog catalogAt(InternalTransaction transaction, @Nullable Catalog known) {
+    public Catalog catalogAt(Transaction transaction, @Nullable Catalog known) {
         Catalog loaded = store.load(transaction, known, () -> readAt(oracle.next()));
         if (installIfNewer(loaded)) {
             leases.transferOld();
@@ -247,7 +247,7 @@ public final class SchemaManager {
     }
 
     /// As [SchemaPublisher#commitRows], without a session.
-    public <T> T commitRows(TransactionOptions options, Function<InternalTransaction, T> body) {
+    public <T> T commitRows(TransactionOptions options, Function<Transaction, T> body) {
         initializeCatalog();
         try (SessionLocks locks = backgroundLocks.get()) {
             return new SchemaPublisher(this, locks, () -> 0)
@@ -354,7 +354,7 @@ public final class SchemaManager {
             }
             return store.apply(rows, known).withVersion(announcement.version());
         }
-        InternalTransaction transaction = begin(true);
+        Transaction transaction = begin(true);
         try {
             return store.load(transaction, known);
         } finally {
@@ -371,7 +371,7 @@ public final class SchemaManager {
     }
 
     /// A transaction that takes no locks before its commit.
-    public InternalTransaction beginOptimistic() {
+    public Transaction beginOptimistic() {
         return begin(LockMode.OPTIMISTIC, false);
     }
 
@@ -385,17 +385,17 @@ public final class SchemaManager {
     }
 
     /// A transaction of the catalog's own.
-    public InternalTransaction begin(boolean readOnly) {
+    public Transaction begin(boolean readOnly) {
         return begin(LockMode.PESSIMISTIC, readOnly);
     }
 
-    private InternalTransaction begin(LockMode mode, boolean readOnly) {
+    private Transaction begin(LockMode mode, boolean readOnly) {
         return begin(new TransactionOptions(Isolation.READ_COMMITTED, mode, readOnly, false, 0));
     }
 
     /// These transactions never wait for a client, and may scan a whole table, so they have no age limit.
-    public InternalTransaction begin(TransactionOptions options) {
-        InternalTransaction transaction = transactions.begin(options);
+    public Transaction begin(TransactionOptions options) {
+        Transaction transaction = transactions.begin(options);
         transaction.suspendAgeLimit();
         return transaction;
     }
@@ -406,7 +406,7 @@ public final class SchemaManager {
     }
 
     private Newest readNewest() {
-        InternalTransaction transaction = begin(true);
+        Transaction transaction = begin(true);
         try {
             return readNewest(transaction);
         } finally {
@@ -415,7 +415,7 @@ public final class SchemaManager {
     }
 
     /// Reads and installs the catalog in the snapshot of a new transaction.
-    Newest readNewest(InternalTransaction transaction) {
+    Newest readNewest(Transaction transaction) {
         Timestamp snapshot = transaction.statement().readTimestamp();
         return noteNewest(catalogAt(transaction), snapshot);
     }

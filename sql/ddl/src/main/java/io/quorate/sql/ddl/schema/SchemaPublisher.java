@@ -19,7 +19,7 @@ import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.SchemaHint;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,8 +68,7 @@ public final class SchemaPublisher {
         return publish(manager::readNewest, change);
     }
 
-    private Catalog publish(
-            Function<InternalTransaction, Newest> base, Consumer<CatalogOverlay> change) {
+    private Catalog publish(Function<Transaction, Newest> base, Consumer<CatalogOverlay> change) {
         Catalog result = commit(base, change);
         awaitEveryoneAt(result.version());
         return result;
@@ -179,7 +178,7 @@ public final class SchemaPublisher {
 
     /// Commits what a transaction writes, which may be the next version as stored rows. Does not
     /// announce that version. The body runs again if the version lock was lost.
-    <T> T commitRows(Supplier<InternalTransaction> begin, Function<InternalTransaction, T> body) {
+    <T> T commitRows(Supplier<Transaction> begin, Function<Transaction, T> body) {
         return underVersionLock(
                 begin,
                 transaction -> {
@@ -192,8 +191,7 @@ public final class SchemaPublisher {
     }
 
     /// @param base finds the newest version under the version lock
-    private Catalog commit(
-            Function<InternalTransaction, Newest> base, Consumer<CatalogOverlay> change) {
+    private Catalog commit(Function<Transaction, Newest> base, Consumer<CatalogOverlay> change) {
         try {
             return underVersionLock(
                     manager::beginOptimistic,
@@ -210,7 +208,7 @@ public final class SchemaPublisher {
     }
 
     private Catalog commit(
-            InternalTransaction transaction, Newest newest, Consumer<CatalogOverlay> change) {
+            Transaction transaction, Newest newest, Consumer<CatalogOverlay> change) {
         CatalogOverlay overlay = new CatalogOverlay(manager.store(), newest.catalog());
         change.accept(overlay);
         if (overlay.isEmpty()) {
@@ -235,7 +233,7 @@ public final class SchemaPublisher {
 
     /// Commits a version, and tells the next holder of the version lock how that went. It commits
     /// within the lock's lease, since the hint covers no later commit of a node that falls silent.
-    private Timestamp commit(InternalTransaction transaction, long version) {
+    private Timestamp commit(Transaction transaction, long version) {
         try {
             Timestamp commit =
                     transaction.commit(
@@ -249,11 +247,10 @@ public final class SchemaPublisher {
     }
 
     /// Runs a new transaction under the version lock, and again if it failed and the lock was lost.
-    private <T> T underVersionLock(
-            Supplier<InternalTransaction> begin, Function<InternalTransaction, T> attempt) {
+    private <T> T underVersionLock(Supplier<Transaction> begin, Function<Transaction, T> attempt) {
         while (true) {
             lockVersion();
-            InternalTransaction transaction = begin.get();
+            Transaction transaction = begin.get();
             try {
                 return attempt.apply(transaction);
             } catch (QuorateException failed) {

@@ -27,7 +27,7 @@ import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.internal.ClusterDefaults;
 import io.quorate.sql.stored.EarlierRebuilds;
 import io.quorate.txn.api.Isolation;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class SchemaTransaction {
 
     private final SchemaManager manager;
-    private final InternalTransaction transaction;
+    private final Transaction transaction;
     private final boolean keepsSnapshot;
     private final TemporaryObjects temporary;
 
@@ -74,7 +74,7 @@ public final class SchemaTransaction {
     public SchemaTransaction(
             SchemaManager manager,
             SchemaPublisher publisher,
-            InternalTransaction transaction,
+            Transaction transaction,
             Isolation isolation,
             TemporaryObjects temporary,
             Supplier<@Nullable SchemaPin> writes,
@@ -145,7 +145,7 @@ public final class SchemaTransaction {
         return manager.newIds(count);
     }
 
-    public InternalTransaction transaction() {
+    public Transaction transaction() {
         return transaction;
     }
 
@@ -436,7 +436,7 @@ public final class SchemaTransaction {
         comment(database.address(), null);
         changeIn(Catalog.SHARED, all -> all.withoutRights(oid));
         catalog().objects(oid).sequences().values().forEach(commit.oldCounters()::add);
-        InternalTransaction reader = manager.begin(true);
+        Transaction reader = manager.begin(true);
         try {
             overlay.changeDatabases(
                     out -> out.remove(database, reader), catalog().withoutDatabase(oid));

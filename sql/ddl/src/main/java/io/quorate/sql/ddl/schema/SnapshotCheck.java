@@ -7,8 +7,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.Keys;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.Objects;
 
 /// A transaction that keeps its snapshot validates and copies rows as the snapshot has them. It may
@@ -17,8 +16,7 @@ final class SnapshotCheck {
     private SnapshotCheck() {}
 
     /// Throws SERIALIZATION_FAILURE unless two readers see the same rows in the table.
-    static void requireSameRows(
-            TableDescriptor table, InternalTransaction then, InternalTransaction now) {
+    static void requireSameRows(TableDescriptor table, Transaction then, Transaction now) {
         KeyRange range = Keys.ofIndex(table, table.primary());
         try (Transaction.RowCursor older = then.statement().scan(range, false, 0);
                 Transaction.RowCursor newer = now.statement().scan(range, false, 0)) {

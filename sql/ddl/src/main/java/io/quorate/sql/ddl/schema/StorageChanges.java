@@ -17,7 +17,7 @@ import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -126,9 +126,9 @@ public final class StorageChanges {
             Catalog before,
             Catalog after,
             List<RemovalLog.OwnedChange> owned,
-            InternalTransaction transaction,
+            Transaction transaction,
             Timestamp newestAt,
-            InternalTransaction reader) {
+            Transaction reader) {
         if (adoptedSince != null) {
             Timestamp readAt = reader.statement().readTimestamp();
             Timestamp destroyed = DestroyedStorage.read(reader);
@@ -203,7 +203,7 @@ public final class StorageChanges {
     }
 
     private RemovalLog.@Nullable Kind kindOf(
-            TableDescriptor old, @Nullable TableDescriptor now, InternalTransaction transaction) {
+            TableDescriptor old, @Nullable TableDescriptor now, Transaction transaction) {
         if (now == null) {
             return Keys.ofTable(old).stream().anyMatch(transaction::hasTouched)
                     ? RemovalLog.Kind.DROPPED_AFTER_WRITES

@@ -16,7 +16,7 @@ import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.catalog.statistics.UsageTally.Count;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.ddl.schema.SchemaManager;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -79,7 +79,7 @@ public final class ClusterUsage {
     /// @param isLockHost true on the one node that deletes the counters of dropped objects
     public ClusterUsage(
             SchemaManager schemas,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             Supplier<List<NodeId>> nodes,
             BooleanSupplier isLockHost) {
         this.schemas = schemas;

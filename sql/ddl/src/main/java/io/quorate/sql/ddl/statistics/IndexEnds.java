@@ -16,8 +16,8 @@ import io.quorate.sql.row.Buckets;
 import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.TypeKind;
-import io.quorate.txn.api.Transaction.RowCursor;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +125,7 @@ public final class IndexEnds implements HighestValues {
         ByteSlice prefix = Buckets.prefixesOf(table, index).getFirst();
         KeyRange values = KeyRange.prefix(prefix.concat(KeyParts.NOT_NULL.start()));
         boolean isAscending = !index.orders().getFirst().descending();
-        InternalTransaction transaction = schemas.begin(true);
+        Transaction transaction = schemas.begin(true);
         try {
             transaction.setReadsCopies(false);
             try (RowCursor entries = transaction.beginStatement().scan(values, isAscending, 1)) {

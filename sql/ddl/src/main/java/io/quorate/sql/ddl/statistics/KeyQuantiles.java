@@ -4,8 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,13 +23,12 @@ final class KeyQuantiles {
 
     private final KeyRange range;
     private final ToLongFunction<KeyRange> estimator;
-    private final InternalTransaction transaction;
+    private final Transaction transaction;
     private final Map<KeyRange, Long> sizes = new HashMap<>();
     private final Map<KeyRange, List<ByteSlice>> outerKeys = new HashMap<>();
 
     /// @param range has an end
-    KeyQuantiles(
-            KeyRange range, ToLongFunction<KeyRange> estimator, InternalTransaction transaction) {
+    KeyQuantiles(KeyRange range, ToLongFunction<KeyRange> estimator, Transaction transaction) {
         this.range = range;
         this.estimator = estimator;
         this.transaction = transaction;

@@ -18,8 +18,7 @@ import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.Pushdown;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -49,8 +48,7 @@ record SampleTask(
     /// The rows between two fractions of the range's bytes.
     record Window(double from, double to, int half) {}
 
-    List<ByteSlice> run(
-            Env env, Fragment fragment, InternalTransaction transaction, RegionClient regions) {
+    List<ByteSlice> run(Env env, Fragment fragment, Transaction transaction, RegionClient regions) {
         RegionLocation location = regions.askLeadersOf(range).getFirst();
         NodeId store =
                 Objects.requireNonNullElse(
@@ -80,10 +78,7 @@ record SampleTask(
 
     /// Adds all rows of a range to a sample.
     static void read(
-            Fragment fragment,
-            KeyRange range,
-            InternalTransaction transaction,
-            SampledRows sampled) {
+            Fragment fragment, KeyRange range, Transaction transaction, SampledRows sampled) {
         Transaction.ProgramCursor pages =
                 isPortable(fragment)
                         ? transaction
@@ -121,10 +116,7 @@ record SampleTask(
 
     /// Rows that the regions do not know, or know no program for.
     private static void readHere(
-            Fragment fragment,
-            KeyRange range,
-            InternalTransaction transaction,
-            SampledRows sampled) {
+            Fragment fragment, KeyRange range, Transaction transaction, SampledRows sampled) {
         SampleRun run = newRun(fragment, transaction, sampled);
         long rows = 0;
         try (Transaction.RowCursor cursor = transaction.statement().scan(range, false, PAGE_ROWS)) {
@@ -141,7 +133,7 @@ record SampleTask(
     }
 
     private static SampleRun newRun(
-            Fragment fragment, InternalTransaction transaction, SampledRows sampled) {
+            Fragment fragment, Transaction transaction, SampledRows sampled) {
         SampleRun run = new SampleRun(narrowed(fragment, sampled));
         run.readLongValuesWith(LongValueReader.of(transaction.statement()));
         return run;

@@ -20,7 +20,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.sql.internal.job.Jobs;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +115,7 @@ public final class StatisticsKeeper implements JobSource {
     public void analyze(
             TableDescriptor table,
             Set<Integer> columnIds,
-            @Nullable InternalTransaction reader,
+            @Nullable Transaction reader,
             SchemaPublisher publisher,
             long role) {
         TableStatistics found = reader == null ? lookAt(table, role) : lookAt(table, reader, role);
@@ -136,7 +136,7 @@ public final class StatisticsKeeper implements JobSource {
     }
 
     private TableStatistics lookAt(TableDescriptor table, long role) {
-        InternalTransaction transaction = schemas.begin(true);
+        Transaction transaction = schemas.begin(true);
         try {
             transaction.beginStatement();
             return lookAt(table, transaction, role);
@@ -145,14 +145,14 @@ public final class StatisticsKeeper implements JobSource {
         }
     }
 
-    private TableStatistics lookAt(TableDescriptor table, InternalTransaction reader, long role) {
+    private TableStatistics lookAt(TableDescriptor table, Transaction reader, long role) {
         Catalog catalog = schemas.catalog();
         Schema schema = catalog.schema(catalog.databaseOfTable(table.oid(), Catalog.SHARED));
         return runJob(table, schema, reader, role);
     }
 
     private TableStatistics runJob(
-            TableDescriptor table, Schema schema, InternalTransaction reader, long role) {
+            TableDescriptor table, Schema schema, Transaction reader, long role) {
         return jobs.run(
                 new JobSpec(JobSpec.Kind.ANALYZE, jobNameOf(table), schema.databaseOid(), role),
                 job ->

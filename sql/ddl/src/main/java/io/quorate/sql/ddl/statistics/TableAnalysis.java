@@ -34,7 +34,7 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.value.Datums;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -82,7 +82,7 @@ final class TableAnalysis {
             TableDescriptor table,
             TableSampler sampler,
             Job job,
-            InternalTransaction transaction) {
+            Transaction transaction) {
         this.env = env;
         this.table = table;
         this.columns = table.visibleColumns();
@@ -142,7 +142,7 @@ final class TableAnalysis {
             Supplier<List<Assignment>> hidden,
             TableSampler sampler,
             Job job,
-            InternalTransaction transaction) {
+            Transaction transaction) {
         TableAnalysis analysis = new TableAnalysis(env, table, sampler, job, transaction);
         job.report(StatisticsKeeper.COMPUTING, job.progress().done(), job.progress().total());
         return analysis.result(hidden);

@@ -18,9 +18,8 @@ import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.internal.job.TaskQueue;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -59,7 +58,7 @@ public final class TableSampler {
             Env env,
             Jobs jobs,
             RegionClient regions,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             Functions functions,
             Limits limits) {
         this.env = env;
@@ -69,7 +68,7 @@ public final class TableSampler {
         jobs.serve(
                 SampleTask.TYPE,
                 (task, _) -> {
-                    InternalTransaction reader = transactions.readAt(task.snapshot());
+                    Transaction reader = transactions.readAt(task.snapshot());
                     try {
                         return Cancellation.callAsMaintenance(
                                 env, () -> task.run(env, codec.read(task.code()), reader, regions));
@@ -80,8 +79,7 @@ public final class TableSampler {
     }
 
     /// @param fragment has a sample as its output
-    public TableSample sample(
-            Job job, Fragment fragment, KeyRange range, InternalTransaction transaction) {
+    public TableSample sample(Job job, Fragment fragment, KeyRange range, Transaction transaction) {
         job.report(PHASE, 0, 0);
         List<Part> parts = hasWritesIn(range, transaction) ? List.of() : partsOf(range);
         long bytes = parts.stream().mapToLong(Part::bytes).sum();
@@ -108,7 +106,7 @@ public final class TableSampler {
     }
 
     /// A transaction refuses a program over its own writes. The cursor sends nothing until it is read.
-    private static boolean hasWritesIn(KeyRange range, InternalTransaction transaction) {
+    private static boolean hasWritesIn(KeyRange range, Transaction transaction) {
         try (Transaction.ProgramCursor cursor =
                 transaction
                         .statement()
@@ -167,7 +165,7 @@ public final class TableSampler {
     private void read(
             Job job,
             Fragment fragment,
-            InternalTransaction transaction,
+            Transaction transaction,
             List<Part> parts,
             List<Span> spans,
             TableSample sample) {

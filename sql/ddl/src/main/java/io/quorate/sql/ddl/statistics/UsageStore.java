@@ -15,10 +15,9 @@ import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.catalog.statistics.UsageTally.Count;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
 import io.quorate.txn.internal.OwnTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +51,7 @@ final class UsageStore {
         private @Nullable Timestamp id;
     }
 
-    UsageStore(NodeId node, NodeTransactions transactions) {
+    UsageStore(NodeId node, TransactionManager transactions) {
         this.node = node;
         this.transactions =
                 new OwnTransactions(transactions)
@@ -155,7 +154,7 @@ final class UsageStore {
     }
 
     private static void rewrite(
-            InternalTransaction transaction, ByteSlice prefix, UnaryOperator<List<Count>> change) {
+            Transaction transaction, ByteSlice prefix, UnaryOperator<List<Count>> change) {
         Map<ByteSlice, Row> changed = new TreeMap<>();
         forEach(
                 transaction,
@@ -177,7 +176,7 @@ final class UsageStore {
     }
 
     private static void forEach(
-            InternalTransaction transaction, ByteSlice prefix, Consumer<KeyValue> action) {
+            Transaction transaction, ByteSlice prefix, Consumer<KeyValue> action) {
         try (Transaction.RowCursor rows =
                 transaction.statement().scan(KeyRange.prefix(prefix), false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {

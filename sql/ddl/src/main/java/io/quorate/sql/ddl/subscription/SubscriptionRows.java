@@ -13,11 +13,10 @@ import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.Subscription;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
 import io.quorate.txn.internal.OwnTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The rows of one subscription in a transaction: its progress, and for each table the position of its copy. No backup or template
 /// copy has them, and a subscription without them is [detached][Subscription#detached].
-public record SubscriptionRows(InternalTransaction transaction, long oid) {
+public record SubscriptionRows(Transaction transaction, long oid) {
     public static final String PREFIX = "s";
 
     /// The position of a table that is yet to be copied. One that needs no copy has 0.
@@ -47,7 +46,7 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
 
     /// Runs work in a transaction of its own, once.
     public static <T> T call(
-            NodeTransactions transactions, long oid, Function<SubscriptionRows, T> work) {
+            TransactionManager transactions, long oid, Function<SubscriptionRows, T> work) {
         return new OwnTransactions(transactions, Isolation.READ_COMMITTED, LockMode.PESSIMISTIC)
                 .call(transaction -> work.apply(new SubscriptionRows(transaction, oid)));
     }

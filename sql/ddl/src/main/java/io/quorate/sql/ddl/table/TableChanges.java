@@ -35,8 +35,7 @@ import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -331,7 +330,7 @@ public final class TableChanges {
     }
 
     private static @Nullable Object @Nullable [] firstRow(
-            TableDescriptor table, InternalTransaction transaction) {
+            TableDescriptor table, Transaction transaction) {
         try (Transaction.RowCursor cursor =
                 transaction.statement().scan(Keys.ofIndex(table, table.primary()), false, 1)) {
             KeyValue row = cursor.next();

@@ -11,7 +11,7 @@ import io.quorate.sql.exec.nearest.Rebalancer;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.row.VectorKeys;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ public final class VectorIndexJobs implements JobSource {
     }
 
     private List<VectorKeys> poll(List<VectorKeys> indexes) {
-        InternalTransaction reader = schemas.begin(true);
+        Transaction reader = schemas.begin(true);
         try {
             return Rebalancer.due(reader.statement(), indexes);
         } finally {

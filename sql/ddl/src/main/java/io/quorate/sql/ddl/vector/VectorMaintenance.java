@@ -15,8 +15,8 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.OwnTransactions;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,7 @@ public final class VectorMaintenance {
         if (writableTable() == null) {
             return false;
         }
-        InternalTransaction reader = schemas.begin(true);
+        Transaction reader = schemas.begin(true);
         try {
             return Rebalancer.countQueued(reader.statement(), new VectorKeys(table, index), records)
                     == records;
@@ -100,7 +100,7 @@ public final class VectorMaintenance {
 
     /// A step that lost a conflict, or whose outcome is unknown, needs no repair: the next one starts from what is stored.
     private boolean step(Timestamp until, SchemaPin pin) {
-        InternalTransaction transaction = schemas.begin(OPTIONS);
+        Transaction transaction = schemas.begin(OPTIONS);
         boolean mayStillCommit = false;
         try {
             if (!rebalancer.step(transaction.statement(), table, index, until)) {

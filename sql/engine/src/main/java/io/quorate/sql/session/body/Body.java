@@ -68,7 +68,7 @@ import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -127,7 +127,7 @@ final class Body implements BodyRunner {
     // For simple expressions.
     private @Nullable CallContext calls;
     private long callsVersion;
-    private @Nullable InternalTransaction callsTransaction;
+    private @Nullable Transaction callsTransaction;
 
     /// @param onlyDomain 0 if the fields and elements are checked too
     private record DomainKey(String schema, String name, SqlType base, long onlyDomain) {}
@@ -460,7 +460,7 @@ final class Body implements BodyRunner {
     }
 
     private CallContext calls(long version) {
-        InternalTransaction transaction = transactions.active().current();
+        Transaction transaction = transactions.active().current();
         if (calls != null && callsVersion == version && callsTransaction == transaction) {
             return calls;
         }
@@ -864,7 +864,7 @@ final class Body implements BodyRunner {
         Cancellation.step();
         suspendCaller();
         int index = transactions.savepoints().count();
-        InternalTransaction before = transactions.active().current();
+        Transaction before = transactions.active().current();
         int earlier = before == null ? 0 : before.savepointCount();
         int enclosing = subtransactions;
         // No client can name it.
@@ -888,7 +888,7 @@ final class Body implements BodyRunner {
         } finally {
             subtransactions = enclosing;
             transactions.savepoints().release(index);
-            InternalTransaction open = transactions.active().current();
+            Transaction open = transactions.active().current();
             if (open != null) {
                 open.keepSavepoints(earlier);
             }

@@ -20,7 +20,7 @@ import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +107,7 @@ public final class SessionBodies implements Bodies {
 
     @Override
     public @Nullable ByteSlice currentRowKey(
-            String cursor, long tableOid, Schema schema, InternalTransaction transaction) {
+            String cursor, long tableOid, Schema schema, Transaction transaction) {
         cursors.requireOwn(cursor);
         return sessionCursors.currentRowKey(cursor, tableOid, schema, transaction);
     }

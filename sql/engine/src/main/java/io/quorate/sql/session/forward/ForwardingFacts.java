@@ -8,7 +8,7 @@ import io.quorate.sql.session.runner.Fact;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -93,7 +93,7 @@ record ForwardingFacts(
                         && !transactions.deferred().mayReorderChecks()
                         && !hasCursor.getAsBoolean(),
                 facts);
-        InternalTransaction open = transactions.active().current();
+        Transaction open = transactions.active().current();
         Fact.LARGE_TRANSACTION.addIf(
                 open != null && node.leaves().completeSeedBytes(open) > CHEAP_SEED_BYTES_MAX,
                 facts);
@@ -121,7 +121,7 @@ record ForwardingFacts(
 
     /// Whether a statement on one key would need a call to the oracle for itself alone, if it ran here.
     private boolean needsTimestamp(CompiledPlan plan, boolean standsAlone) {
-        InternalTransaction open = session.transactions().active().current();
+        Transaction open = session.transactions().active().current();
         if (open != null && open.startedAt() != null) {
             return false;
         }

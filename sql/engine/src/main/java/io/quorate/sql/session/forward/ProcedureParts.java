@@ -12,7 +12,7 @@ import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.runner.Fact;
 import io.quorate.sql.session.runner.Route;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -83,7 +83,7 @@ final class ProcedureParts implements PartSender {
     public boolean shouldSendRounds(long stateBytes) {
         Fact leader = node.leaderOf(home);
         isLedHere = leader == Fact.LED_HERE;
-        InternalTransaction open = session.transactions().active().current();
+        Transaction open = session.transactions().active().current();
         long bytes = stateBytes + (open == null ? 0 : node.leaves().completeSeedBytes(open));
         if (leader != Fact.LED_BY_OTHER_NODE
                 || commands <= bytes / RoutineWatch.BYTES_PER_STATEMENT

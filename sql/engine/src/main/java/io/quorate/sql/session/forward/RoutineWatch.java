@@ -11,7 +11,7 @@ import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.UndoLog;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,7 @@ final class RoutineWatch {
         this.notices = notices;
         this.movesAtOnce = movesAtOnce;
         transactions = session.transactions();
-        InternalTransaction open = transactions.active().current();
+        Transaction open = transactions.active().current();
         hadTransaction = open != null;
         keysReadBefore = open == null ? 0 : open.keysRead();
         noticesBefore = notices.queued();
@@ -80,7 +80,7 @@ final class RoutineWatch {
             return;
         }
         statements++;
-        InternalTransaction open = transactions.active().current();
+        Transaction open = transactions.active().current();
         long bytes = open == null ? 0 : node.leaves().completeSeedBytes(open);
         long keys = open == null ? 0 : open.keysRead() - keysReadBefore;
         long cost = keys / KEYS_PER_STATEMENT + bytes / BYTES_PER_STATEMENT;

@@ -6,8 +6,7 @@ import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.transaction.UndoLog;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +35,7 @@ final class Descriptors implements TransactionListener {
     record Descriptor(
             long oid,
             boolean isWritable,
-            InternalTransaction transaction,
+            Transaction transaction,
             Transaction.@Nullable View view,
             long serial,
             long position) {}
@@ -57,7 +56,7 @@ final class Descriptors implements TransactionListener {
     long open(
             long oid,
             boolean isWritable,
-            InternalTransaction transaction,
+            Transaction transaction,
             Transaction.@Nullable View view) {
         memory.grow(DESCRIPTOR_BYTES);
         while (open.containsKey(firstFree)) {
@@ -70,7 +69,7 @@ final class Descriptors implements TransactionListener {
     }
 
     /// @param transaction the caller's; a query of the past has one of its own
-    Descriptor require(long number, InternalTransaction transaction) {
+    Descriptor require(long number, Transaction transaction) {
         Descriptor descriptor = open.get(number);
         if (descriptor == null || descriptor.transaction() != transaction) {
             throw new QuorateException(

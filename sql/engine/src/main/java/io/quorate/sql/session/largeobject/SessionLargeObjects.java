@@ -20,8 +20,7 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -67,16 +66,16 @@ public final class SessionLargeObjects {
         session.transactions().completion().addListener(descriptors);
     }
 
-    public LargeObjectCalls callsOf(Caller caller, InternalTransaction transaction) {
+    public LargeObjectCalls callsOf(Caller caller, Transaction transaction) {
         return new Calls(caller, transaction);
     }
 
     private final class Calls implements LargeObjectCalls {
         private final Caller caller;
-        private final InternalTransaction transaction;
+        private final Transaction transaction;
         private final LargeObjectStore store;
 
-        Calls(Caller caller, InternalTransaction transaction) {
+        Calls(Caller caller, Transaction transaction) {
             this.caller = caller;
             this.transaction = transaction;
             store = new LargeObjectStore(transaction, session.login().database());
@@ -284,7 +283,7 @@ public final class SessionLargeObjects {
         }
     }
 
-    private void authorize(LargeObject object, boolean writes, InternalTransaction own) {
+    private void authorize(LargeObject object, boolean writes, Transaction own) {
         Principal principal = session.principal();
         object.require(principal, Right.SELECT);
         if (writes) {
@@ -302,12 +301,12 @@ public final class SessionLargeObjects {
 
     /// A snapshot of the past must not undo a REVOKE. An object that has been deleted since is only
     /// for its last owner, also if a new object has taken its oid.
-    private void requireThenAndNow(LargeObject old, PastAccess role, InternalTransaction own) {
+    private void requireThenAndNow(LargeObject old, PastAccess role, Transaction own) {
         if (role.now().isSuperuser()) {
             return;
         }
         old.require(role.then(), Right.SELECT);
-        InternalTransaction reader = schemas.begin(true);
+        Transaction reader = schemas.begin(true);
         try {
             long database = session.login().database();
             LargeObjectStore present = new LargeObjectStore(reader, database);

@@ -26,7 +26,7 @@ import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.txn.api.Isolation;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -101,7 +101,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
                         hold ? Lifetime.SESSION_IF_COMMITTED : Lifetime.TRANSACTION,
                         savepoints,
                         charge(portal, parameterBytes)));
-        InternalTransaction transaction = active.current();
+        Transaction transaction = active.current();
         if (portal instanceof DeclaredCursor cursor && transaction != null) {
             cursor.watchMoves(transaction);
         }
@@ -185,7 +185,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
 
     /// See [io.quorate.sql.function.CallContext#currentRowKey].
     public @Nullable ByteSlice currentRowKey(
-            String name, long tableOid, Schema schema, InternalTransaction transaction) {
+            String name, long tableOid, Schema schema, Transaction transaction) {
         NamedPortal portal = require(name);
         if (Check.present(open.get(name), "it was found").lifetime() == Lifetime.SESSION) {
             throw portal.invalidState("is held from a previous transaction");

@@ -20,7 +20,7 @@ import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.type.value.Tids;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.ConstraintAccess;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -129,7 +129,7 @@ public final class DeclaredCursor extends NamedPortal {
     }
 
     /// @param transaction whose last statement is the cursor's query
-    void watchMoves(InternalTransaction transaction) {
+    void watchMoves(Transaction transaction) {
         if (source instanceof RowPortal portal
                 && portal.plan().physical().columns().size() > columns().size()) {
             snapshot = transaction.statement().readTimestamp();
@@ -146,8 +146,7 @@ public final class DeclaredCursor extends NamedPortal {
     }
 
     /// The key of the table's current row, from the [columns][CursorRows] that follow the visible ones.
-    @Nullable ByteSlice currentRowKey(
-            Relation table, Schema schema, InternalTransaction transaction) {
+    @Nullable ByteSlice currentRowKey(Relation table, Schema schema, Transaction transaction) {
         if (!(source instanceof RowPortal portal
                 && ((StatementHandle) statement()).statement() instanceof Query query)) {
             throw invalidState("is not a SELECT query");
@@ -188,7 +187,7 @@ public final class DeclaredCursor extends NamedPortal {
 
     /// The key that a fetched row has now, or null if this transaction has deleted it. Throws if another row may have taken the key.
     private @Nullable ByteSlice presentKey(
-            ByteSlice tid, boolean isLocked, InternalTransaction transaction) {
+            ByteSlice tid, boolean isLocked, Transaction transaction) {
         ByteSlice key = Tids.keyOf(tid);
         boolean knowsMoves = owner.moves().isCompleteSince(watchesSince);
         ByteSlice present = knowsMoves ? owner.moves().follow(key, watchesSince) : key;

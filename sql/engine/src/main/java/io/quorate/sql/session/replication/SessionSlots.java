@@ -31,7 +31,7 @@ import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.tid.RowPositions;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -91,7 +91,7 @@ public final class SessionSlots implements AutoCloseable {
                             "output plugin \"" + plugin + "\" is not supported")
                     .withHint("Use pgoutput.");
         }
-        InternalTransaction running = session.transactions().active().current();
+        Transaction running = session.transactions().active().current();
         if ((running != null && running.hasWrites())
                 || session.transactions().active().changesSchema()) {
             throw new QuorateException(

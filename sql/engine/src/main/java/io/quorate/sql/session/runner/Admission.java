@@ -15,7 +15,7 @@ import io.quorate.sql.session.transaction.SchemaGuard;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.VisibleSchema;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,17 +36,14 @@ final class Admission {
     /// Gives a statement its transaction.
     interface TransactionSource {
         /// Begins a statement there, with a snapshot that is not older than the schema.
-        InternalTransaction open(Schema schema, CompiledPlan plan);
+        Transaction open(Schema schema, CompiledPlan plan);
 
         /// The plan was not valid at that snapshot, and [#open] follows again.
         void refused();
     }
 
     record Admitted(
-            Schema schema,
-            CompiledPlan plan,
-            InternalTransaction transaction,
-            boolean canRestart) {}
+            Schema schema, CompiledPlan plan, Transaction transaction, boolean canRestart) {}
 
     Admission(SessionTransaction transactions, Router router) {
         this.router = router;
@@ -62,7 +59,7 @@ final class Admission {
     TransactionSource inSession() {
         return new TransactionSource() {
             @Override
-            public InternalTransaction open(Schema schema, CompiledPlan plan) {
+            public Transaction open(Schema schema, CompiledPlan plan) {
                 return starter.forStatement(schema);
             }
 
@@ -81,7 +78,7 @@ final class Admission {
             long waits = locks.waits();
             Schema schema = lockTables(statement);
             CompiledPlan plan = statement.planFor(schema);
-            InternalTransaction transaction = source.open(schema, plan);
+            Transaction transaction = source.open(schema, plan);
             if (locks.waits() != waits && statement.canRestart() && !transaction.isOptimistic()) {
                 releaseReferenced(plan.locks(), mark);
             }

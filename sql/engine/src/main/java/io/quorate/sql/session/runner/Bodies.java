@@ -4,7 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.nested.BodyRunner;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the bodies of a session's routines.
@@ -23,7 +23,7 @@ public interface Bodies {
 
     /// See [io.quorate.sql.function.CallContext#currentRowKey].
     @Nullable ByteSlice currentRowKey(
-            String cursor, long tableOid, Schema schema, InternalTransaction transaction);
+            String cursor, long tableOid, Schema schema, Transaction transaction);
 
     /// See [io.quorate.sql.function.CallContext#noteRowMove].
     void noteRowMove(ByteSlice key, @Nullable ByteSlice newKey);

@@ -28,7 +28,7 @@ import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.value.XidSnapshot;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Predicate;
@@ -58,10 +58,7 @@ public final class CatalogCalls {
     }
 
     @Nullable Object call(
-            String function,
-            @Nullable Object[] arguments,
-            Schema schema,
-            InternalTransaction transaction) {
+            String function, @Nullable Object[] arguments, Schema schema, Transaction transaction) {
         Client client = session.login().client();
         return switch (function) {
             case "quorate_txn_status" -> cluster.outcomeOf(String.valueOf(arguments[0]));
@@ -177,12 +174,12 @@ public final class CatalogCalls {
     }
 
     /// As for a nested query, a plain INSERT must give up a snapshot that is only recent.
-    private static InternalTransaction withFreshSnapshot(InternalTransaction transaction) {
-        transaction.nest(InternalTransaction.Nesting.SAME_VIEW).run();
+    private static Transaction withFreshSnapshot(Transaction transaction) {
+        transaction.nest(Transaction.Nesting.SAME_VIEW).run();
         return transaction;
     }
 
-    private XidSnapshot currentSnapshot(InternalTransaction transaction) {
+    private XidSnapshot currentSnapshot(Transaction transaction) {
         Timestamp at = withFreshSnapshot(transaction).statement().readTimestamp();
         List<Long> running = session.transactions().locks().id().runningAt(at);
         return new XidSnapshot(
@@ -190,7 +187,7 @@ public final class CatalogCalls {
     }
 
     /// Counts from the transaction's id, or from its start if it has only read. A spare start is too early for that.
-    private long ageOf(long xid, InternalTransaction transaction) {
+    private long ageOf(long xid, Transaction transaction) {
         Timestamp id =
                 session.transactions().active().readsPast()
                         ? transaction.statement().readTimestamp()
@@ -201,7 +198,7 @@ public final class CatalogCalls {
         return Types.xidAge(xid, Types.xid((id == null ? transaction.start() : id).value()));
     }
 
-    private String exportSnapshot(Schema schema, InternalTransaction transaction) {
+    private String exportSnapshot(Schema schema, Transaction transaction) {
         if (session.transactions().savepoints().count() > 0) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,

@@ -18,7 +18,7 @@ import io.quorate.sql.session.transaction.TransactionCompletion;
 import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     private int restarts;
 
     /// The last transaction that the statement had to itself.
-    private @Nullable InternalTransaction own;
+    private @Nullable Transaction own;
 
     private boolean isCommitting;
     private long affectedRows;
@@ -198,7 +198,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     }
 
     private boolean isOptimistic() {
-        InternalTransaction transaction = active.current();
+        Transaction transaction = active.current();
         return transaction != null && transaction.isOptimistic();
     }
 
@@ -244,7 +244,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     }
 
     @Override
-    public InternalTransaction open(Schema schema, CompiledPlan plan) {
+    public Transaction open(Schema schema, CompiledPlan plan) {
         Route route = runner.route(statement, plan);
         // A new plan may have another route, which applies unless a transaction is under way.
         commitsItself &= restarts > 0 || route.commitsItself();
@@ -255,7 +255,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
         if (!isOptimistic) {
             plan.contention().noteLockingRun();
         }
-        InternalTransaction transaction =
+        Transaction transaction =
                 starter.beginAlone(isOptimistic ? LockMode.OPTIMISTIC : active.lockMode());
         own = transaction;
         // Every commit needs this timestamp. Drawn now, it also confirms the schema lease.

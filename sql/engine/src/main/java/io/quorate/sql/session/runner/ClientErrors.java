@@ -5,7 +5,7 @@ import io.quorate.sql.access.ErrorDetails;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.VisibleSchema;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 
 /// Turns the error of a statement or commit into the one that the client gets.
@@ -36,7 +36,7 @@ public final class ClientErrors {
     /// client then gets 40001, which it retries. After a savepoint this is left to the commit: the transaction may go on,
     /// and would check all its locks for each violation.
     QuorateException unlessLockLost(QuorateException error) {
-        InternalTransaction open = transactions.active().current();
+        Transaction open = transactions.active().current();
         if (error.sqlState().startsWith("23")
                 && transactions.savepoints().count() == 0
                 && open != null

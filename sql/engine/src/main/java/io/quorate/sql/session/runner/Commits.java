@@ -12,7 +12,7 @@ import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -63,7 +63,7 @@ public final class Commits {
     /// In optimistic mode the prewrites check the row locks, but a transaction without writes sends none. Its client relies
     /// only on those of locking clauses, and not on the lock of a row that a change has skipped.
     private void checkOptimisticLocks() {
-        InternalTransaction open = transactions.active().current();
+        Transaction open = transactions.active().current();
         if (open != null
                 && !open.hasWrites()
                 && transactions.active().lockMode() == LockMode.OPTIMISTIC

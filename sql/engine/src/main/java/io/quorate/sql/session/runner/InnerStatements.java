@@ -11,7 +11,7 @@ import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.VisibleSchema;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,7 +49,7 @@ public final class InnerStatements {
         Admission.TransactionSource ownTransaction =
                 new Admission.TransactionSource() {
                     @Override
-                    public InternalTransaction open(Schema schema, CompiledPlan plan) {
+                    public Transaction open(Schema schema, CompiledPlan plan) {
                         return plan.mayRunVolatileRoutine()
                                 ? starter.forStatement(schema)
                                 : starter.beginLoad(schema, plan.physical().changedTables());
@@ -78,7 +78,7 @@ public final class InnerStatements {
             Admission.TransactionSource ownTransaction =
                     new Admission.TransactionSource() {
                         @Override
-                        public InternalTransaction open(Schema schema, CompiledPlan plan) {
+                        public Transaction open(Schema schema, CompiledPlan plan) {
                             return starter.beginAlone(transactions.active().lockMode());
                         }
 

@@ -19,7 +19,7 @@ import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.SchemaGuard;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.VisibleSchema;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -159,7 +159,7 @@ final class RunLocks implements OnDemandLocks {
         }
         long waits = locks.waits();
         admit(table, wanted, tables);
-        InternalTransaction running = active.current();
+        Transaction running = active.current();
         if (locks.waits() != waits && running != null && running.isOptimistic()) {
             // Its check takes no row lock, and so would miss what the table's holder has committed.
             throw outdated(table);

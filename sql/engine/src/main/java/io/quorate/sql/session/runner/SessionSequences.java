@@ -14,7 +14,7 @@ import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -237,13 +237,13 @@ public final class SessionSequences {
         expectedType = type;
     }
 
-    long next(Schema schema, long oid, InternalTransaction transaction) {
+    long next(Schema schema, long oid, Transaction transaction) {
         requireEither(Right.USAGE, Right.UPDATE, find(schema, oid));
         return nextIdentity(schema, oid, transaction);
     }
 
     /// Needs no privilege.
-    long nextIdentity(Schema schema, long oid, InternalTransaction transaction) {
+    long nextIdentity(Schema schema, long oid, Transaction transaction) {
         SequenceDescriptor sequence = lockToWrite("nextval()", find(schema, oid));
         if (!mayDraw && !cache.has(sequence)) {
             throw new QuorateException(ErrorCode.SERIALIZATION_FAILURE, "no value was drawn ahead");

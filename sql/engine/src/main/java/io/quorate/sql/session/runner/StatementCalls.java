@@ -43,7 +43,7 @@ import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 record StatementCalls(
         SessionFunctions functions,
         Schema schema,
-        InternalTransaction transaction,
+        Transaction transaction,
         StatementContext context)
         implements CallContext, CatalogLookup, RoutineHost, TriggerHost {
     /// Some thirty years.

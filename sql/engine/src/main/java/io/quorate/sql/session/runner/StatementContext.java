@@ -20,8 +20,8 @@ import io.quorate.sql.row.LongValueWriter;
 import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.WriterId;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.InternalTransaction.Nesting;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.Nesting;
 import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class StatementContext implements AutoCloseable {
     private final Schema schema;
 
     /// Null for a utility statement, which reads and writes only through its children.
-    private final @Nullable InternalTransaction transaction;
+    private final @Nullable Transaction transaction;
 
     private final Workspaces workspaces;
     private @Nullable Workspace ownWorkspace;
@@ -61,7 +61,7 @@ public final class StatementContext implements AutoCloseable {
             Workspaces workspaces,
             @Nullable StatementContext parent,
             Schema schema,
-            @Nullable InternalTransaction transaction) {
+            @Nullable Transaction transaction) {
         this.functions = functions;
         this.workspaces = workspaces;
         this.parent = parent;
@@ -81,7 +81,7 @@ public final class StatementContext implements AutoCloseable {
         return isNew;
     }
 
-    public InternalTransaction transaction() {
+    public Transaction transaction() {
         return Check.present(transaction, "the statement reads or writes");
     }
 
@@ -152,7 +152,7 @@ public final class StatementContext implements AutoCloseable {
     }
 
     /// A context for a routine's expressions, which read no table. It begins no statement.
-    public StatementContext forExpressions(Schema current, InternalTransaction running) {
+    public StatementContext forExpressions(Schema current, Transaction running) {
         return new StatementContext(functions, workspaces, this, current, running);
     }
 

@@ -22,7 +22,7 @@ import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.sql.session.transaction.VisibleSchema;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.List;
 import java.util.function.Supplier;
@@ -210,7 +210,7 @@ public final class StatementRunner {
 
     /// The view of a cursor, which cannot be planned again.
     private @Nullable InternalView viewOf(Admitted admitted) {
-        InternalTransaction transaction = admitted.transaction();
+        Transaction transaction = admitted.transaction();
         transaction
                 .statement()
                 .setPlanCheck(() ->
@@ -231,7 +231,7 @@ public final class StatementRunner {
         if (admitted == null || (lock == null && !plan.isPointQuery())) {
             return null;
         }
-        InternalTransaction transaction = starter.forStatement(schema);
+        Transaction transaction = starter.forStatement(schema);
         errors.setChangedTables(List.of());
         StatementResult.Query query =
                 start(statement, new Admitted(schema, plan, transaction, true), null);

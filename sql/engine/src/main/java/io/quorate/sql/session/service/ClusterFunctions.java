@@ -15,7 +15,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public record ClusterFunctions(
         Env env,
         ClusterMeta meta,
         RegionClient regions,
-        NodeTransactions transactions,
+        TransactionManager transactions,
         ClusterLocks locks,
         ChangeLog changeLog,
         StatementMonitor monitor,

@@ -22,13 +22,13 @@ import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.setting.NodeSettings;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 
 /// What a session needs of its node in order to plan and run statements. Only the classes that
 /// assemble a session take all of it. They hand each part of the session what that part uses.
 public record Services(
         Env env,
-        NodeTransactions transactions,
+        TransactionManager transactions,
         ClusterMeta meta,
         RegionClient regions,
         SchemaManager schemas,

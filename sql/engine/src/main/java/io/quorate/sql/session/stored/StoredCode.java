@@ -19,7 +19,7 @@ import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.setting.RestrictedOperation.Purpose;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -108,7 +108,7 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
             public void accept(@Nullable Object[] row) {
                 // A concurrent build goes on in later transactions, and a function's statements
                 // need the current one.
-                InternalTransaction current = session.transactions().active().current();
+                Transaction current = session.transactions().active().current();
                 if (current != null && current != context.transaction()) {
                     context = contexts.get();
                     fill = columns.in(context);

@@ -11,7 +11,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ public final class ActiveTransaction {
     /// Whether a statement runs that may change a standby's schema.
     private boolean changesStandbySchema;
 
-    private @Nullable InternalTransaction transaction;
+    private @Nullable Transaction transaction;
 
     private @Nullable SchemaTransaction changes;
 
@@ -65,7 +65,7 @@ public final class ActiveTransaction {
     }
 
     /// Null while there is none.
-    public @Nullable InternalTransaction current() {
+    public @Nullable Transaction current() {
         return transaction;
     }
 
@@ -244,11 +244,11 @@ public final class ActiveTransaction {
         return transaction == null ? () -> {} : transaction.rollbackPoint();
     }
 
-    InternalTransaction require() {
+    Transaction require() {
         return Check.present(transaction, "a transaction has begun");
     }
 
-    void set(@Nullable InternalTransaction begun) {
+    void set(@Nullable Transaction begun) {
         transaction = begun;
     }
 
@@ -273,8 +273,8 @@ public final class ActiveTransaction {
     }
 
     /// Puts a reader of the past in the transaction's place. The result ends that.
-    Runnable suspend(InternalTransaction reader, Catalog catalog) {
-        InternalTransaction own = require();
+    Runnable suspend(Transaction reader, Catalog catalog) {
+        Transaction own = require();
         SchemaTransaction ownChanges = changes;
         Snapshot ownSnapshot = snapshot;
         Catalog ownChosen = chosen;

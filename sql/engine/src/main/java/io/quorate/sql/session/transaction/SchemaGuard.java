@@ -26,7 +26,7 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -318,13 +318,12 @@ public final class SchemaGuard {
     /// @param isFirstTry whether to refuse any outdated schema. A node that was cut off learns only now of revoked privileges
     ///     or replaced views. A second try is bound after the statement began, so a stream of changes cannot starve it
     public boolean admit(
-            Schema bound, CompiledPlan plan, InternalTransaction transaction, boolean isFirstTry) {
+            Schema bound, CompiledPlan plan, Transaction transaction, boolean isFirstTry) {
         return admit(bound, plan, transaction, isFirstTry, ownDefinitions());
     }
 
     /// The check of a plan that was just admitted, for each later snapshot of its run.
-    public BooleanSupplier planCheck(
-            Schema bound, CompiledPlan plan, InternalTransaction transaction) {
+    public BooleanSupplier planCheck(Schema bound, CompiledPlan plan, Transaction transaction) {
         OwnDefinitions atStart = ownDefinitions();
         return () -> {
             // A change that a trigger has rolled back leaves its block behind.
@@ -344,7 +343,7 @@ public final class SchemaGuard {
     private boolean admit(
             Schema bound,
             CompiledPlan plan,
-            InternalTransaction transaction,
+            Transaction transaction,
             boolean isFirstTry,
             OwnDefinitions atStart) {
         PhysicalPlan physical = plan.physical();
@@ -464,8 +463,7 @@ public final class SchemaGuard {
     }
 
     /// As [#admit], for work that reads tables without a plan.
-    public boolean admit(
-            Schema bound, List<TableDescriptor> scanned, InternalTransaction transaction) {
+    public boolean admit(Schema bound, List<TableDescriptor> scanned, Transaction transaction) {
         boolean isValid =
                 isValidAtSnapshot(bound, shared(bound, scanned), List.of(), List.of(), transaction);
         if (isValid) {
@@ -478,8 +476,7 @@ public final class SchemaGuard {
     }
 
     /// Whether an open cursor can read its tables at a later snapshot. It keeps the definitions that it was bound against.
-    public boolean isStillReadable(
-            Schema bound, CompiledPlan plan, InternalTransaction transaction) {
+    public boolean isStillReadable(Schema bound, CompiledPlan plan, Transaction transaction) {
         Catalog later = schemas.catalog();
         List<TableDescriptor> read = shared(bound, plan.physical().access().scanned());
         if (!schemas.leases().isLeased(later) || isAnyBlocked(read, later) || !areIn(later, read)) {
@@ -542,7 +539,7 @@ public final class SchemaGuard {
     }
 
     /// Binds its later statements against the newest catalog. The caller has released the locks of the outdated plan.
-    public void advance(InternalTransaction transaction) {
+    public void advance(Transaction transaction) {
         Check.present(fixed, "the transaction keeps its snapshot")
                 .advance(schemas.catalog(), transaction.statement().readTimestamp());
     }
@@ -676,7 +673,7 @@ public final class SchemaGuard {
             List<TableDescriptor> read,
             List<TableDescriptor> written,
             List<Long> views,
-            InternalTransaction transaction) {
+            Transaction transaction) {
         SchemaTransaction own = active.changes();
         if (own != null && own.isOpen()) {
             own.locks().requireValid();
@@ -713,7 +710,7 @@ public final class SchemaGuard {
             List<TableDescriptor> read,
             List<TableDescriptor> written,
             List<Long> views,
-            InternalTransaction transaction) {
+            Transaction transaction) {
         // A write by primary key may need no timestamp, and its pin is checked at the commit.
         if (areAmong(read, written)) {
             locks.fence();
@@ -830,7 +827,7 @@ public final class SchemaGuard {
     }
 
     /// Commits within the lease of a schema that allows the transaction's writes, and not after `limit`.
-    Timestamp commit(InternalTransaction transaction, Supplier<Timestamp> limit) {
+    Timestamp commit(Transaction transaction, Supplier<Timestamp> limit) {
         SchemaPin held = pin;
         if (held == null || active.changesSchema() || (pinsReads && !transaction.hasWrites())) {
             // A schema change has validated its pin against the version that it replaces, and a

@@ -13,7 +13,7 @@ import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.session.setting.Settings;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -42,7 +42,7 @@ public record SessionTransaction(
     /// @param running pays for deferred checks
     /// @param state pays for savepoints and uncommitted schema changes
     public static SessionTransaction create(
-            NodeTransactions manager,
+            TransactionManager manager,
             SchemaManager schemas,
             Settings settings,
             StandbyGuard standby,

@@ -17,8 +17,7 @@ import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -80,7 +79,7 @@ final class SnapshotSchema {
     }
 
     /// Takes the snapshot, and finds its catalog.
-    void confirm(InternalTransaction transaction) {
+    void confirm(Transaction transaction) {
         if (isConfirmed) {
             return;
         }
@@ -94,13 +93,13 @@ final class SnapshotSchema {
     /// After [#confirm], for a statement that uses views. No write block announces their changes.
     ///
     /// @param areLocked whether a schema change may hold one of them
-    void confirmViews(InternalTransaction transaction, boolean areLocked) {
+    void confirmViews(Transaction transaction, boolean areLocked) {
         if (!isExact && advanced == null && (areLocked || !schemas.leases().isLeased(ofSnapshot))) {
             load(transaction);
         }
     }
 
-    private void load(InternalTransaction transaction) {
+    private void load(Transaction transaction) {
         ofSnapshot = schemas.catalogAt(transaction, ofSnapshot);
         isExact = true;
     }

@@ -15,7 +15,7 @@ import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +81,7 @@ public final class TransactionCompletion {
             rollback();
             return false;
         }
-        InternalTransaction open = active.current();
+        Transaction open = active.current();
         if (open != null
                 && !InternalClient.needsMajority(client)
                 && open.startedAt() == null
@@ -160,7 +160,7 @@ public final class TransactionCompletion {
 
     /// Does nothing if the statement has no transaction.
     public void abandonAlone() {
-        InternalTransaction open = active.current();
+        Transaction open = active.current();
         active.set(null);
         captured.clear();
         if (open != null) {
@@ -171,11 +171,11 @@ public final class TransactionCompletion {
     }
 
     /// Commits without waiting for memory, since readers of the rows wait for the commit.
-    private void commitWithNotifications(InternalTransaction open) {
+    private void commitWithNotifications(Transaction open) {
         StatementMemory.claim().withoutWaiting(() -> commitAndNotify(open));
     }
 
-    private void commitAndNotify(InternalTransaction open) {
+    private void commitAndNotify(Transaction open) {
         boolean writes = open.hasWrites() || !captured.isEmpty();
         if (writes && block.isExplicit()) {
             client.beforeCommit();
@@ -201,7 +201,7 @@ public final class TransactionCompletion {
         }
     }
 
-    private Timestamp commitWithin(InternalTransaction open, Supplier<Timestamp> limit) {
+    private Timestamp commitWithin(Transaction open, Supplier<Timestamp> limit) {
         if (!open.hasWrites()) {
             // Without writes it needs no lease for its id.
             locks.id().end();
@@ -218,7 +218,7 @@ public final class TransactionCompletion {
     }
 
     public void rollback() {
-        InternalTransaction open = active.current();
+        Transaction open = active.current();
         SchemaTransaction own = active.changes();
         try {
             forget(false);
@@ -240,7 +240,7 @@ public final class TransactionCompletion {
             savepoints.restoreLast();
             return;
         }
-        InternalTransaction open = active.current();
+        Transaction open = active.current();
         SchemaTransaction own = active.changes();
         active.set(null);
         active.setChanges(null);
@@ -252,8 +252,7 @@ public final class TransactionCompletion {
         locks.rollbackTo(0);
     }
 
-    private static void rollBack(
-            @Nullable InternalTransaction open, @Nullable SchemaTransaction own) {
+    private static void rollBack(@Nullable Transaction open, @Nullable SchemaTransaction own) {
         if (open != null) {
             open.rollback();
         }

@@ -24,8 +24,8 @@ import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ public final class TransactionStarter {
     private final TransactionBlock block;
     private final VisibleSchema visibleSchema;
     private final SchemaGuard guard;
-    private final NodeTransactions manager;
+    private final TransactionManager manager;
     private final SchemaManager schemas;
     private final SchemaPublisher publisher;
     private final Settings settings;
@@ -56,7 +56,7 @@ public final class TransactionStarter {
     private boolean beganOptimistic;
 
     /// Begins the transactions of a delegate; null in a client's session.
-    private @Nullable Function<TransactionOptions, InternalTransaction> delegated;
+    private @Nullable Function<TransactionOptions, Transaction> delegated;
 
     private Runnable onSessionUse = () -> {};
     private long sessionUses;
@@ -67,7 +67,7 @@ public final class TransactionStarter {
             TransactionBlock block,
             VisibleSchema visibleSchema,
             SchemaGuard guard,
-            NodeTransactions manager,
+            TransactionManager manager,
             SchemaManager schemas,
             SchemaPublisher publisher,
             Settings settings,
@@ -90,8 +90,8 @@ public final class TransactionStarter {
     }
 
     /// The transaction for a statement bound against `bound`, with a snapshot not older than that schema.
-    public InternalTransaction forStatement(Schema bound) {
-        InternalTransaction open = open();
+    public Transaction forStatement(Schema bound) {
+        Transaction open = open();
         if (block.level() == Level.READING_ROUTINE) {
             return open;
         }
@@ -126,7 +126,7 @@ public final class TransactionStarter {
 
     /// Begins the transaction of a COPY that stands alone. Where other rows have no say in it, the rows are locked and
     /// checked at the commit only, all at once.
-    public InternalTransaction beginLoad(Schema bound, List<TableDescriptor> tables) {
+    public Transaction beginLoad(Schema bound, List<TableDescriptor> tables) {
         Check.that(block.isFresh(), "a load that stands alone begins its transaction");
         LockMode mode =
                 tables.stream().allMatch(TableDescriptor::isCheckedByItself)
@@ -137,10 +137,10 @@ public final class TransactionStarter {
     }
 
     /// Begins a transaction for one statement, which [TransactionCompletion#commitAlone] or `abandonAlone` ends before the Sync.
-    public InternalTransaction beginAlone(LockMode mode) {
+    public Transaction beginAlone(LockMode mode) {
         Check.that(block.isFresh(), "a statement that stands alone begins its transaction");
         // Only a statement without locks is checked as a whole and can run again at its commit.
-        InternalTransaction begun = manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
+        Transaction begun = manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
         isUnused = false;
         activate(begun);
         return begun;
@@ -155,7 +155,7 @@ public final class TransactionStarter {
 
     /// Begins the transaction on a stale snapshot. False if there is none with the schema that its query was bound against.
     public boolean beginStale(Schema bound) {
-        NodeTransactions.Stale stale = manager.beginStale(stalenessNanosMax());
+        TransactionManager.Stale stale = manager.beginStale(stalenessNanosMax());
         if (stale == null) {
             return false;
         }
@@ -216,7 +216,7 @@ public final class TransactionStarter {
     /// Sets the running transaction aside. Statements run as after BEGIN AS OF SYSTEM TIME until the result is closed.
     ///
     /// @param catalog that of the reader's snapshot
-    public Suspension readPast(InternalTransaction reader, Catalog catalog) {
+    public Suspension readPast(Transaction reader, Catalog catalog) {
         Runnable resumeOwn = active.suspend(reader, catalog);
         boolean wasUnused = isUnused;
         Runnable resumeGuard = guard.suspend(catalog);
@@ -228,7 +228,7 @@ public final class TransactionStarter {
         };
     }
 
-    InternalTransaction open() {
+    Transaction open() {
         active.applyLockTimeout();
         if (active.hasSnapshot()) {
             checkModes();
@@ -238,7 +238,7 @@ public final class TransactionStarter {
         if (delegated != null) {
             return allowFollowerReads(adopt(delegated.apply(options)));
         }
-        InternalTransaction begun = manager.begin(options);
+        Transaction begun = manager.begin(options);
         begun.acceptSpareStart();
         return allowFollowerReads(adopt(begun));
     }
@@ -261,7 +261,7 @@ public final class TransactionStarter {
         }
     }
 
-    private InternalTransaction adopt(InternalTransaction begun) {
+    private Transaction adopt(Transaction begun) {
         block.startImplicit();
         isUnused = true;
         activate(begun);
@@ -271,13 +271,13 @@ public final class TransactionStarter {
         return begun;
     }
 
-    private InternalTransaction allowFollowerReads(InternalTransaction begun) {
+    private Transaction allowFollowerReads(Transaction begun) {
         begun.setFollowerReads(
                 settings.forStatements().readConsistency() != ReadConsistency.LEADER);
         return begun;
     }
 
-    private void activate(InternalTransaction begun) {
+    private void activate(Transaction begun) {
         active.set(begun);
         beganOptimistic = active.lockMode() == LockMode.OPTIMISTIC;
         locks.runs(begun);
@@ -329,8 +329,8 @@ public final class TransactionStarter {
     }
 
     /// The root of forwarded statements. It draws no timestamp.
-    public InternalTransaction forLeaves(Schema bound) {
-        InternalTransaction open = open();
+    public Transaction forLeaves(Schema bound) {
+        Transaction open = open();
         if (isUnused && !guard.isFixed()) {
             fixSchema(bound);
         }
@@ -346,7 +346,7 @@ public final class TransactionStarter {
     }
 
     /// Makes this the state of a delegate, whose next transaction comes from `source`.
-    public void delegateTo(Function<TransactionOptions, InternalTransaction> source) {
+    public void delegateTo(Function<TransactionOptions, Transaction> source) {
         delegated = source;
     }
 
@@ -374,7 +374,7 @@ public final class TransactionStarter {
         onSessionUse = listener;
     }
 
-    /// Sets the errors of [InternalTransaction#reportDuplicatesBy] for the session's optimistic transactions.
+    /// Sets the errors of [Transaction#reportDuplicatesBy] for the session's optimistic transactions.
     public void reportDuplicatesBy(Function<ByteSlice, @Nullable DuplicateError> errors) {
         duplicateErrors = errors;
     }

@@ -11,7 +11,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.type.Types;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -55,7 +55,7 @@ public final class WriterId {
     }
 
     /// The id, which is assigned now if there is none.
-    public Timestamp get(InternalTransaction transaction) {
+    public Timestamp get(Transaction transaction) {
         Timestamp known = ifAssigned();
         if (known != null) {
             return known;
@@ -78,14 +78,14 @@ public final class WriterId {
     }
 
     /// As [#get], but null for a transaction that has only read.
-    public @Nullable Timestamp ifWriter(InternalTransaction transaction) {
+    public @Nullable Timestamp ifWriter(Transaction transaction) {
         return root != null || id.isWriter() || transaction.hasWrites()
                 ? get(transaction)
                 : id.ifAssigned();
     }
 
     /// What to store as the writer of a row in the write buffer.
-    public Timestamp forRow(InternalTransaction transaction, ByteSlice rowPrefix) {
+    public Timestamp forRow(Transaction transaction, ByteSlice rowPrefix) {
         Timestamp known = ifAssigned();
         if (known != null) {
             return known;
@@ -95,7 +95,7 @@ public final class WriterId {
     }
 
     /// Notes that the write buffer may have rows with this key prefix.
-    public void noteRows(InternalTransaction transaction, ByteSlice rowPrefix) {
+    public void noteRows(Transaction transaction, ByteSlice rowPrefix) {
         if (!transaction.start().equals(prefixesOf)) {
             prefixesOf = transaction.start();
             rowPrefixes.clear();
@@ -104,7 +104,7 @@ public final class WriterId {
     }
 
     /// Assigns the id if a plan can read the `xmin` or `ctid` of a row that the transaction has written.
-    public void beforeReading(InternalTransaction transaction, CompiledPlan plan) {
+    public void beforeReading(Transaction transaction, CompiledPlan plan) {
         for (TableDescriptor table : plan.tablesWithVersions()) {
             // The rows of partitions and child tables have prefixes of their own.
             if (transaction.hasWrites()
@@ -119,8 +119,7 @@ public final class WriterId {
     /// As [#beforeReading], for a plan that will run in a leaf.
     ///
     /// @param writes whether the leaf may have written rows by then
-    public void beforeForwarding(
-            InternalTransaction transaction, CompiledPlan plan, boolean writes) {
+    public void beforeForwarding(Transaction transaction, CompiledPlan plan, boolean writes) {
         beforeReading(transaction, plan);
         if (writes && !plan.tablesWithVersions().isEmpty()) {
             get(transaction);
@@ -135,7 +134,7 @@ public final class WriterId {
     /// Does nothing if the transaction has ended.
     ///
     /// @param hasListed whether the statement's [#beginWrite] listed the transaction
-    public void endStatement(InternalTransaction transaction, boolean hasListed) {
+    public void endStatement(Transaction transaction, boolean hasListed) {
         if (root == null && transaction == active.current() && !active.readsPast()) {
             id.endStatement(
                     transaction,

@@ -13,7 +13,7 @@ import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.VisibleSchema;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ final class PastRows implements PastQuery {
     private final TemporaryObjects temporary;
     private final StatementRunner runner;
     private final StatementContext parent;
-    private final InternalTransaction reader;
+    private final Transaction reader;
     private final Catalog catalog;
     private final RowStatement statement;
     private final @Nullable Object[] values;
@@ -39,7 +39,7 @@ final class PastRows implements PastQuery {
             SessionTransaction transactions,
             StatementRunner runner,
             StatementContext parent,
-            InternalTransaction reader,
+            Transaction reader,
             Catalog catalog,
             RowStatement statement,
             @Nullable Object[] values) {

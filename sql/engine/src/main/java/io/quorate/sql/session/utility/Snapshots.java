@@ -31,7 +31,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -142,7 +142,7 @@ final class Snapshots {
         Timestamp snapshot = timestampOf(asOf.time());
         return () -> {
             Catalog catalog = catalogAt(snapshot);
-            InternalTransaction reader = history.transactions().beginAt(READER, snapshot);
+            Transaction reader = history.transactions().beginAt(READER, snapshot);
             reader.suspendAgeLimit();
             return new PastRows(
                     session.transactions(),
@@ -200,7 +200,7 @@ final class Snapshots {
     }
 
     private Timestamp now() {
-        InternalTransaction clock = history.transactions().begin(READER);
+        Transaction clock = history.transactions().begin(READER);
         try {
             return clock.start();
         } finally {
@@ -209,7 +209,7 @@ final class Snapshots {
     }
 
     private Catalog catalogAt(Timestamp snapshot) {
-        InternalTransaction reader = history.transactions().beginAt(READER, snapshot);
+        Transaction reader = history.transactions().beginAt(READER, snapshot);
         try {
             Catalog catalog = history.schemas().catalogAt(reader, history.schemas().catalog());
             if (catalog.database(database()) == null) {

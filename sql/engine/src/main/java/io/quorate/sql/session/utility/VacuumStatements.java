@@ -18,7 +18,7 @@ import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.TransactionStarter;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -150,7 +150,7 @@ final class VacuumStatements {
             // On a standby, the statistics are part of a schema change that was allowed.
             active.changingStandbySchema(() -> analyzeWithin(table, columnIds));
         } else {
-            InternalTransaction reader =
+            Transaction reader =
                     active.hasSnapshot() ? starter.forStatement(session.schema()) : null;
             statistics.analyze(
                     table, columnIds, reader, publisher, session.principal().sessionUser());

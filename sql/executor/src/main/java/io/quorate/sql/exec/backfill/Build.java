@@ -14,7 +14,7 @@ import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.LongValueWriter;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ final class Build {
     private final int longValueBytesMin;
 
     /// The reader of the current round. This field and the next two change with each round.
-    private InternalTransaction reader;
+    private Transaction reader;
 
     private KeyRange rest;
     private PeekedRows rows;

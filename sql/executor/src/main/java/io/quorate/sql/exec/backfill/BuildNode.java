@@ -12,14 +12,14 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.PageLoader;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.function.Supplier;
 
 /// The services of a node that builds and their tasks use.
 record BuildNode(
         Env env,
         Jobs jobs,
-        NodeTransactions transactions,
+        TransactionManager transactions,
         Supplier<Timestamp> timestamps,
         RegionClient regions,
         ExprCodec expressions,

@@ -6,7 +6,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.spill.Workspace;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public sealed interface BuildOwner {
     /// A transaction that keeps writers out, and whose commit publishes the keys.
     non-sealed interface Exclusive extends BuildOwner {
         /// Sees the rows of the source.
-        InternalTransaction reader();
+        Transaction reader();
 
         /// Takes the keys that the coordinator computes. Until it is finished, garbage collection spares the target.
         KeySink newSink(Workspace workspace);
@@ -31,7 +31,7 @@ public sealed interface BuildOwner {
     non-sealed interface Concurrent extends BuildOwner {
         /// @param reader a running transaction that writes nothing
         /// @param from the first row that lies after the stored checkpoint
-        record Round(InternalTransaction reader, ByteSlice from) {}
+        record Round(Transaction reader, ByteSlice from) {}
 
         /// Takes a new snapshot, and releases the one before.
         Round beginRound();

@@ -11,7 +11,7 @@ import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.function.Supplier;
 
 /// A node's part in index builds and table rewrites.
@@ -21,7 +21,7 @@ public final class Builds {
     public Builds(
             Env env,
             Jobs jobs,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             Supplier<Timestamp> timestamps,
             RegionClient regions,
             Functions functions,

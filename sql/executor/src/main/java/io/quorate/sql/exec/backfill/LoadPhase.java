@@ -18,7 +18,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -280,7 +280,7 @@ final class LoadPhase {
             return target.decodePrimaryKey(entry.key(), entry.value());
         }
         BuildNode node = build.node();
-        InternalTransaction reader =
+        Transaction reader =
                 node.transactions()
                         .readAt(build.mapping().isRewrite() ? node.timestamps().get() : snapshot);
         ByteSlice key = target.rowKeyOf(index, entry.key(), entry.value());

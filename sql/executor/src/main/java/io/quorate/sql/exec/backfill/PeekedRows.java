@@ -4,8 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.row.LongReference;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
@@ -20,7 +19,7 @@ final class PeekedRows {
     private long rows;
     private long bytes;
 
-    PeekedRows(InternalTransaction reader, KeyRange range) {
+    PeekedRows(Transaction reader, KeyRange range) {
         cursor = reader.statement().scan(range, false, FIRST_PAGE_ROWS);
     }
 

@@ -17,7 +17,7 @@ import io.quorate.sql.internal.job.TaskType;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.LongValueWriter;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -124,7 +124,7 @@ record ScanTask(
     Output run(BuildNode node, JobResources resources, TableLoad.Duplicates duplicates) {
         RunStore store = resources.get(RunStore.class, () -> new RunStore(fileBytesMax));
         store.dropBefore(round);
-        InternalTransaction reader = node.transactions().readAt(snapshot);
+        Transaction reader = node.transactions().readAt(snapshot);
         PeekedRows rows = new PeekedRows(reader, range);
         try (Workspace workspace = node.newWorkspace(memoryBytes, store.quota());
                 RunWriter runs =

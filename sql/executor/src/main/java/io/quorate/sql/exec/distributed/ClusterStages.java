@@ -24,8 +24,8 @@ import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.version.RequiredVersion;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -45,7 +45,7 @@ public final class ClusterStages implements Stages {
     private static final double DIVIDED_SHARE_MIN = 0.25;
 
     private final Env env;
-    private final NodeTransactions transactions;
+    private final TransactionManager transactions;
     private final RegionClient regions;
     private final StageNodes nodes;
     private final StageHost host;
@@ -59,7 +59,7 @@ public final class ClusterStages implements Stages {
     /// @param processors that this node can count on: more tasks would only be in each other's way
     public ClusterStages(
             Env env,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             RegionClient regions,
             ClusterMeta meta,
             Functions functions,
@@ -218,7 +218,7 @@ public final class ClusterStages implements Stages {
     }
 
     private List<StagedQuery.Plan> plans(List<Stage> stages, int tasks, ExecutionContext context) {
-        InternalTransaction reader = transactions.readAt(context.statement().readTimestamp());
+        Transaction reader = transactions.readAt(context.statement().readTimestamp());
         double dividedRows =
                 DIVIDED_SHARE_MIN * stages.stream().mapToDouble(Stage::tableRows).max().orElse(0);
         List<List<Share>> shares =
@@ -254,7 +254,7 @@ public final class ClusterStages implements Stages {
     }
 
     /// @param reader as for [TableShares#of]
-    private List<Share> shares(Stage stage, int tasks, @Nullable InternalTransaction reader) {
+    private List<Share> shares(Stage stage, int tasks, @Nullable Transaction reader) {
         if (stage.isGateways()) {
             return List.of(Share.NOTHING);
         }

@@ -22,9 +22,8 @@ import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.RowOrigin;
 import io.quorate.sql.plan.RuntimeFilter;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class StageTask {
     private final Surroundings around;
     private final Assignment assignment;
-    private final InternalTransaction transaction;
+    private final Transaction transaction;
     private final List<FetchedRows> fetched = new ArrayList<>();
 
     /// What all tasks of a node share.
@@ -43,7 +42,7 @@ final class StageTask {
     /// @param outputs counts the tasks that were done
     record Surroundings(
             Env env,
-            NodeTransactions transactions,
+            TransactionManager transactions,
             StageCodec codec,
             NodeMemory memory,
             TemporaryFiles files,

@@ -5,8 +5,8 @@ import io.quorate.common.error.Restart;
 import io.quorate.sql.exec.coprocessor.FragmentResult;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.type.SqlType;
-import io.quorate.txn.api.Transaction.Piece;
-import io.quorate.txn.api.Transaction.ProgramCursor;
+import io.quorate.txn.internal.Transaction.Piece;
+import io.quorate.txn.internal.Transaction.ProgramCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

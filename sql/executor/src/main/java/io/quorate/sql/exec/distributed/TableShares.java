@@ -6,9 +6,8 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.distributed.StagedQuery.Share;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.KeyDivision;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ final class TableShares {
 
     /// @param reader finds where a region's rows lie, to divide a table of few regions evenly; null if that does not pay
     static List<Share> of(
-            KeyRange table, List<RegionLocation> regions, @Nullable InternalTransaction reader) {
+            KeyRange table, List<RegionLocation> regions, @Nullable Transaction reader) {
         Map<NodeId, List<KeyRange>> byLeader = new TreeMap<>();
         for (RegionLocation location : regions) {
             NodeId leader = location.leader();
@@ -52,7 +51,7 @@ final class TableShares {
         return shares;
     }
 
-    private static List<KeyRange> divided(KeyRange range, InternalTransaction reader) {
+    private static List<KeyRange> divided(KeyRange range, Transaction reader) {
         ByteSlice first = endOf(range, false, reader);
         ByteSlice last = first == null ? null : endOf(range, true, reader);
         if (first == null || last == null) {
@@ -65,8 +64,7 @@ final class TableShares {
         return parts;
     }
 
-    private static @Nullable ByteSlice endOf(
-            KeyRange range, boolean reverse, InternalTransaction reader) {
+    private static @Nullable ByteSlice endOf(KeyRange range, boolean reverse, Transaction reader) {
         try (Transaction.RowCursor rows = reader.statement().scan(range, reverse, 1)) {
             KeyValue row = rows.next();
             return row == null ? null : row.key();

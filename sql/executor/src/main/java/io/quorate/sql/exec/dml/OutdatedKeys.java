@@ -15,7 +15,7 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.sql.exec.load;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.LoadPage;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the new keys of a load, in runs: each ascends strictly and belongs to one index. For one thread.
@@ -26,7 +26,7 @@ public interface KeySink {
     default void finish() {}
 
     /// Writes into a transaction's own buffer.
-    static KeySink in(InternalTransaction transaction) {
+    static KeySink in(Transaction transaction) {
         return (key, value, duplicate) -> {
             if (duplicate == null) {
                 transaction.statement().put(key, value);

@@ -13,7 +13,7 @@ import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.PageLoader;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,7 +40,7 @@ public final class PageWriter implements KeySink {
 
     private final Env env;
     private final PageLoader loader;
-    private final InternalTransaction owner;
+    private final Transaction owner;
     private final Account memory;
     private final long pageBytes;
 
@@ -64,7 +64,7 @@ public final class PageWriter implements KeySink {
     private record Ended(@Nullable KeyValue duplicate, @Nullable Throwable failure) {}
 
     /// @param owner the READ COMMITTED transaction of the schema change
-    public PageWriter(Env env, PageLoader loader, InternalTransaction owner, Workspace workspace) {
+    public PageWriter(Env env, PageLoader loader, Transaction owner, Workspace workspace) {
         this.env = env;
         this.loader = loader;
         this.owner = owner;

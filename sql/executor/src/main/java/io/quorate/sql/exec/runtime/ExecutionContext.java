@@ -15,8 +15,8 @@ import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.row.LongValueWriter;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.StatementAccess;
+import io.quorate.txn.internal.Transaction;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ public record ExecutionContext(
         UsageTally usage,
         int clusterVersion,
         int longValueBytesMin) {
-    public InternalTransaction transaction() {
+    public Transaction transaction() {
         return statement.transaction();
     }
 

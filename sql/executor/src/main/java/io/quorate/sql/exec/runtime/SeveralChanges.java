@@ -7,15 +7,15 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.Transaction.Program;
-import io.quorate.txn.api.Transaction.ProgramCursor;
-import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.ConstraintAccess;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.ScanOptions;
 import io.quorate.txn.internal.StatementAccess;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.LockedRow;
+import io.quorate.txn.internal.Transaction.Program;
+import io.quorate.txn.internal.Transaction.ProgramCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -198,7 +198,7 @@ final class SeveralChanges implements StatementAccess {
     }
 
     @Override
-    public InternalTransaction transaction() {
+    public Transaction transaction() {
         return statement.transaction();
     }
 

@@ -15,7 +15,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.row.LongReference;
 import io.quorate.sql.vector.Column;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

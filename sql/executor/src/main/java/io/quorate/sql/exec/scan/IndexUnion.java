@@ -13,7 +13,7 @@ import io.quorate.sql.exec.spill.Sorter;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;

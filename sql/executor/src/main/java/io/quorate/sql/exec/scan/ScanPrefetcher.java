@@ -11,7 +11,6 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Invocations;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,7 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Has the transaction [prefetch][Transaction#prefetch] what an index scan will read in its next [Invocations]. The scans
+/// Has the transaction prefetch what an index scan will read in its next [Invocations]. The scans
 /// still run one by one, so results and errors are the same without it.
 ///
 /// Batches grow while most of what they fetch is used. Otherwise they shrink and become rare: the ranges may be long, or

@@ -6,7 +6,7 @@ import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

@@ -10,7 +10,7 @@ import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.Arrays;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

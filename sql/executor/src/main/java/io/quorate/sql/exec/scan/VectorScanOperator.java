@@ -29,7 +29,7 @@ import io.quorate.sql.row.VectorEntries;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.embedding.Distance;
-import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

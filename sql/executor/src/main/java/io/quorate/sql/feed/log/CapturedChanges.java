@@ -13,7 +13,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,7 +41,7 @@ public final class CapturedChanges {
 
     private final ChangeLog log;
     private final long database;
-    private final Supplier<InternalTransaction> transaction;
+    private final Supplier<Transaction> transaction;
     private final Reservation memory;
 
     /// By oid, for `tablesSchema`. A few outlast the transaction, since making a layout costs more than logging a row.
@@ -73,10 +73,7 @@ public final class CapturedChanges {
     }
 
     public CapturedChanges(
-            ChangeLog log,
-            long database,
-            Supplier<InternalTransaction> transaction,
-            Reservation memory) {
+            ChangeLog log, long database, Supplier<Transaction> transaction, Reservation memory) {
         this.log = log;
         this.database = database;
         this.transaction = transaction;
@@ -143,7 +140,7 @@ public final class CapturedChanges {
             changes++;
             return log.positionBeforeCommit(transaction.get());
         }
-        InternalTransaction own = log.beginWriter();
+        Transaction own = log.beginWriter();
         try {
             CapturedChanges alone = new CapturedChanges(log, database, () -> own, memory);
             alone.append(message);
@@ -215,7 +212,7 @@ public final class CapturedChanges {
             int room = CHUNK_BYTES - last.length();
             last.putRaw(rest.slice(0, room));
             rest = rest.slice(room);
-            InternalTransaction writer = transaction.get();
+            Transaction writer = transaction.get();
             // The key has the start timestamp in it, so nobody else has written it.
             writer.statement()
                     .overwrite(
@@ -263,8 +260,7 @@ public final class CapturedChanges {
     ///
     /// @param id of the transaction; null if it never asked for one
     /// @param commit is given the latest timestamp at which it may commit, and returns that of the commit
-    public void commit(
-            InternalTransaction open, @Nullable Timestamp id, UnaryOperator<Timestamp> commit) {
+    public void commit(Transaction open, @Nullable Timestamp id, UnaryOperator<Timestamp> commit) {
         if (tail == null) {
             var _ = commit.apply(Timestamp.MAX);
         } else {

@@ -15,10 +15,9 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -50,7 +49,7 @@ public final class ChangeLog {
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0);
 
     private final Env env;
-    private final NodeTransactions transactions;
+    private final TransactionManager transactions;
     private final TimestampOracle oracle;
     private final LongAdder loggedBytes;
 
@@ -62,7 +61,7 @@ public final class ChangeLog {
     /// @param id the start of the transaction that used it first, and so unique in the cluster
     private record Writer(long id, Timestamp lastCommit) {}
 
-    public ChangeLog(Env env, NodeTransactions transactions, TimestampOracle oracle) {
+    public ChangeLog(Env env, TransactionManager transactions, TimestampOracle oracle) {
         this.env = env;
         this.transactions = transactions;
         this.oracle = oracle;
@@ -71,10 +70,7 @@ public final class ChangeLog {
 
     /// Returns the commit timestamp.
     Timestamp commit(
-            InternalTransaction transaction,
-            long database,
-            Head head,
-            UnaryOperator<Timestamp> commit) {
+            Transaction transaction, long database, Head head, UnaryOperator<Timestamp> commit) {
         // The floor of a write must come from the oracle, or the commit could pass the oracle's
         // time.
         Timestamp now = Timestamp.max(oracle.lastSeen(), head.start());
@@ -105,12 +101,12 @@ public final class ChangeLog {
         return ClusterFeature.UNCHANGED_VALUES.isActive(env);
     }
 
-    InternalTransaction beginWriter() {
+    Transaction beginWriter() {
         return transactions.begin(WRITER);
     }
 
     /// Commits a transaction of [#beginWriter], and returns its end position.
-    long commitAlone(InternalTransaction writer, long database, Head head) {
+    long commitAlone(Transaction writer, long database, Head head) {
         Timestamp committed;
         try {
             committed = commit(writer, database, head, writer::commit);
@@ -132,7 +128,7 @@ public final class ChangeLog {
                 .endLsn();
     }
 
-    long positionBeforeCommit(InternalTransaction open) {
+    long positionBeforeCommit(Transaction open) {
         return Lsn.of(Timestamp.max(open.start(), oracle.lastSeen()).millis());
     }
 
@@ -183,7 +179,7 @@ public final class ChangeLog {
     /// The keys that no reader at or after the safe point needs, and that nobody writes any more.
     public List<KeyRange> expired(Timestamp safePoint) {
         List<KeyRange> dead = new ArrayList<>();
-        InternalTransaction transaction = transactions.begin(READER);
+        Transaction transaction = transactions.begin(READER);
         try {
             ByteSlice end = KeyRange.prefix(LogKeys.HEADS).end();
             ByteSlice oldest = firstKey(transaction, new KeyRange(LogKeys.HEADS, end));
@@ -224,7 +220,7 @@ public final class ChangeLog {
         return range;
     }
 
-    private static @Nullable ByteSlice firstKey(InternalTransaction transaction, KeyRange range) {
+    private static @Nullable ByteSlice firstKey(Transaction transaction, KeyRange range) {
         try (Transaction.RowCursor rows = transaction.statement().scan(range, false, 1)) {
             KeyValue first = rows.next();
             return first == null ? null : first.key();

@@ -9,7 +9,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class LogReader {
     /// The positions of a transaction besides those of its changes: its commit and its end.
     private static final int FRAME = 2;
 
-    private final NodeTransactions transactions;
+    private final TransactionManager transactions;
     private final long database;
     private final LongSupplier restart;
     private long position;
@@ -44,7 +44,7 @@ public final class LogReader {
 
     private record Version(Timestamp commit, Head head) {}
 
-    LogReader(NodeTransactions transactions, long database, long from, LongSupplier restart) {
+    LogReader(TransactionManager transactions, long database, long from, LongSupplier restart) {
         this.restart = restart;
         this.transactions = transactions;
         this.database = database;

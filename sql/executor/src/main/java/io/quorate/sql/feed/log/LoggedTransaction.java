@@ -7,8 +7,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class LoggedTransaction {
     private static final int CHUNKS_PER_READ = 16;
 
-    private final NodeTransactions transactions;
+    private final TransactionManager transactions;
     private final Head head;
     private final Timestamp commit;
     private final long firstLsn;
@@ -35,7 +35,7 @@ public final class LoggedTransaction {
     private long changesRead;
 
     LoggedTransaction(
-            NodeTransactions transactions,
+            TransactionManager transactions,
             Head head,
             Timestamp commit,
             long firstLsn,
@@ -127,8 +127,7 @@ public final class LoggedTransaction {
                 IntStream.range(nextChunk, Math.min(head.chunks(), nextChunk + CHUNKS_PER_READ))
                         .mapToObj(number -> LogKeys.chunk(head.start(), number))
                         .toList();
-        InternalTransaction reader =
-                transactions.readAt(Timestamp.of(Lsn.millisOfCommit(commit) + 1, 0));
+        Transaction reader = transactions.readAt(Timestamp.of(Lsn.millisOfCommit(commit) + 1, 0));
         try {
             Map<ByteSlice, ByteSlice> found = reader.statement().get(keys);
             for (ByteSlice key : keys) {

@@ -1,7 +1,7 @@
 package io.quorate.sql.plan.explain;
 
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.txn.api.Transaction.Effort;
+import io.quorate.txn.internal.Transaction.Effort;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.quorate.sql.json.JsonFormat;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.ObjectNames;
-import io.quorate.txn.api.Transaction.Effort;
+import io.quorate.txn.internal.Transaction.Effort;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

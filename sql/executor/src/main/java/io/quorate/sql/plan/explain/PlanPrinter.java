@@ -3,7 +3,7 @@ package io.quorate.sql.plan.explain;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.ObjectNames;
-import io.quorate.txn.api.Transaction.Effort;
+import io.quorate.txn.internal.Transaction.Effort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

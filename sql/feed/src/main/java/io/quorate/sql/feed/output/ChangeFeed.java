@@ -16,7 +16,7 @@ import io.quorate.sql.feed.slot.Slot;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 public record ChangeFeed(
         ChangeLog log,
         SlotStore slots,
-        NodeTransactions transactions,
+        TransactionManager transactions,
         SchemaManager schemas,
         Binder binder,
         Planner planner,

@@ -11,10 +11,10 @@ import io.quorate.sql.feed.log.Lsn;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
 import io.quorate.txn.internal.OwnTransactions;
 import io.quorate.txn.internal.RecordTable;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of the cluster's replication slots. Each call is a transaction of its own, and may be repeated.
-public record SlotStore(NodeTransactions transactions) {
+public record SlotStore(TransactionManager transactions) {
     public static final int SLOTS_MAX = 64;
 
     private static final RecordTable<Slot> TABLE =
@@ -126,11 +126,11 @@ public record SlotStore(NodeTransactions transactions) {
                 ErrorCode.DUPLICATE_OBJECT, "replication slot \"" + name + "\" already exists");
     }
 
-    private static List<Slot> all(InternalTransaction transaction) {
+    private static List<Slot> all(Transaction transaction) {
         return List.copyOf(TABLE.readAll(transaction).values());
     }
 
-    private <T> T call(Function<InternalTransaction, T> body) {
+    private <T> T call(Function<Transaction, T> body) {
         try {
             return new OwnTransactions(transactions, Isolation.SERIALIZABLE, LockMode.OPTIMISTIC)
                     .retrying(TRIES, OwnTransactions::isConflict)

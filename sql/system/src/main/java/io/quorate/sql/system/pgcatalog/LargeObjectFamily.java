@@ -3,7 +3,7 @@ package io.quorate.sql.system.pgcatalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.largeobject.LargeObject;
 import io.quorate.sql.largeobject.LargeObjectStore;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +19,7 @@ public final class LargeObjectFamily {
     }
 
     /// `obj_description(oid, 'pg_largeobject')`.
-    public static @Nullable String commentOf(
-            InternalTransaction transaction, Schema schema, long oid) {
+    public static @Nullable String commentOf(Transaction transaction, Schema schema, long oid) {
         try (Stream<LargeObjectStore.Comment> found =
                 new LargeObjectStore(transaction, schema.databaseOid()).comments(oid)) {
             return found.map(LargeObjectStore.Comment::text).findAny().orElse(null);
@@ -28,7 +27,7 @@ public final class LargeObjectFamily {
     }
 
     private static Stream<@Nullable Object[]> objects(
-            InternalTransaction transaction, Schema schema, @Nullable Long oid) {
+            Transaction transaction, Schema schema, @Nullable Long oid) {
         return new LargeObjectStore(transaction, schema.databaseOid())
                 .objects(oid)
                 .map(each ->
@@ -41,14 +40,14 @@ public final class LargeObjectFamily {
     }
 
     private static Stream<@Nullable Object[]> pages(
-            InternalTransaction transaction, Schema schema, @Nullable Long oid) {
+            Transaction transaction, Schema schema, @Nullable Long oid) {
         return new LargeObjectStore(transaction, schema.databaseOid())
                 .pages(oid)
                 .map(each -> row(each.oid(), each.number(), each.bytes()));
     }
 
     private static Stream<@Nullable Object[]> comments(
-            InternalTransaction transaction, Schema schema, @Nullable Long oid) {
+            Transaction transaction, Schema schema, @Nullable Long oid) {
         return new LargeObjectStore(transaction, schema.databaseOid())
                 .comments(oid)
                 .map(each -> row(each.oid(), LargeObject.CLASS_OID, 0L, each.text()));

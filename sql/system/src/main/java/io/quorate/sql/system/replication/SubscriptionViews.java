@@ -18,7 +18,7 @@ import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.DateTimes;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `pg_subscription`, `pg_subscription_rel`, `pg_stat_subscription`, `pg_stat_subscription_stats` and
 /// `quorate_internal.subscriptions`. They show the state that was committed last.
-public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
+public record SubscriptionViews(TransactionManager transactions, Clock clock) {
     private static final String HIDDEN = "<insufficient privilege>";
     private static final Shape STATUS =
             new Shape(

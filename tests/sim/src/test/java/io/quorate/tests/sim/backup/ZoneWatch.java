@@ -18,9 +18,8 @@ import io.quorate.sql.AutomaticAnalyze;
 import io.quorate.sql.QuorateSql;
 import io.quorate.tests.sim.Administrator;
 import io.quorate.tests.sim.Cluster;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -139,8 +138,8 @@ final class ZoneWatch implements AutoCloseable {
         return cluster.world.call(
                 first.env(),
                 () -> {
-                    InternalTransaction reader =
-                            new NodeTransactions(first.transactions())
+                    Transaction reader =
+                            new TransactionManager(first.transactions())
                                     .readAt(first.tso().oracle().next());
                     List<String> keys = new ArrayList<>();
                     try (Transaction.RowCursor rows = reader.statement().scan(CLAIMS, false, 0)) {

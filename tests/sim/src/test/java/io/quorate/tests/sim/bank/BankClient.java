@@ -8,11 +8,12 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.bank.BankBook.Told;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.LockedRow;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,7 +52,7 @@ final class BankClient {
 
     /// Reads all accounts in one snapshot; true if it came to a total.
     boolean audit() {
-        Transaction transaction = beginAudit();
+        OldTransaction transaction = beginAudit();
         try {
             transaction.beginStatement();
             switch (random.nextInt(3)) {
@@ -69,21 +70,21 @@ final class BankClient {
     }
 
     /// On leaders, on followers, or on a stale snapshot from after the bank opened.
-    private Transaction beginAudit() {
+    private OldTransaction beginAudit() {
         long lagNanosMax = (node.env().clock().nanos() - openSinceNanos) * 9 / 10;
-        TransactionManager.Stale stale =
+        OldTransactionManager.Stale stale =
                 random.chance(0.3) ? node.transactions().beginStale(lagNanosMax) : null;
         if (stale != null) {
             return stale.transaction();
         }
-        Transaction fresh = node.transactions().begin(Statements.SNAPSHOT);
+        OldTransaction fresh = node.transactions().begin(Statements.SNAPSHOT);
         fresh.setFollowerReads(random.chance(0.5));
         return fresh;
     }
 
     private Told carryOut(Transfer transfer) {
         TransactionOptions options = Statements.KINDS.get(random.nextInt(Statements.KINDS.size()));
-        Transaction transaction = node.transactions().begin(options);
+        OldTransaction transaction = node.transactions().begin(options);
         try {
             if (options.autocommit() || random.chance(0.5)) {
                 Statements.run(transaction, () -> moveAtOnce(transaction, transfer));
@@ -106,7 +107,7 @@ final class BankClient {
         }
     }
 
-    private void moveAtOnce(Transaction transaction, Transfer transfer) {
+    private void moveAtOnce(OldTransaction transaction, Transfer transfer) {
         ByteSlice from = BankKeys.account(transfer.from());
         ByteSlice to = BankKeys.account(transfer.to());
         Map<ByteSlice, ByteSlice> rows = toBeWritten(transaction, List.of(from, to));
@@ -115,13 +116,14 @@ final class BankClient {
         note(transaction, transfer);
     }
 
-    private void add(Transaction transaction, int account, long amount) {
+    private void add(OldTransaction transaction, int account, long amount) {
         ByteSlice key = BankKeys.account(account);
         put(transaction, key, toBeWritten(transaction, List.of(key)).get(key), amount);
     }
 
     /// Where the commit looks for conflicts, rows need no lock; one does no harm.
-    private Map<ByteSlice, ByteSlice> toBeWritten(Transaction transaction, List<ByteSlice> keys) {
+    private Map<ByteSlice, ByteSlice> toBeWritten(
+            OldTransaction transaction, List<ByteSlice> keys) {
         if (transaction.isOptimistic() && random.chance(0.5)) {
             return transaction.getAll(keys);
         }
@@ -137,15 +139,15 @@ final class BankClient {
     }
 
     private static void put(
-            Transaction transaction, ByteSlice key, @Nullable ByteSlice before, long amount) {
+            OldTransaction transaction, ByteSlice key, @Nullable ByteSlice before, long amount) {
         transaction.put(key, BankKeys.number(BankKeys.numberOf(before) + amount));
     }
 
-    private static void note(Transaction transaction, Transfer transfer) {
+    private static void note(OldTransaction transaction, Transfer transfer) {
         transaction.put(BankKeys.ledger(transfer.id()), transfer.entry());
     }
 
-    private long totalByKey(Transaction transaction) {
+    private long totalByKey(OldTransaction transaction) {
         long total = 0;
         for (ByteSlice key : BankKeys.accounts()) {
             total += BankKeys.numberOf(transaction.get(key));
@@ -154,13 +156,13 @@ final class BankClient {
         return total;
     }
 
-    private static long totalAtOnce(Transaction transaction) {
+    private static long totalAtOnce(OldTransaction transaction) {
         return transaction.getAll(BankKeys.accounts()).values().stream()
                 .mapToLong(BankKeys::numberOf)
                 .sum();
     }
 
-    private static long totalByScan(Transaction transaction) {
+    private static long totalByScan(OldTransaction transaction) {
         long total = 0;
         try (Transaction.RowCursor rows = transaction.scan(BankKeys.accountRange(), false, 2)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {

@@ -16,9 +16,10 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager.Outcome;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ final class BankClosing {
 
     private SortedMap<String, Transfer> ledger() {
         SortedMap<String, Transfer> ledger = new TreeMap<>();
-        Transaction transaction = begin();
+        OldTransaction transaction = begin();
         try (Transaction.RowCursor rows = transaction.scan(BankKeys.LEDGER, false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 String id = BankKeys.ledgerId(row.key());
@@ -78,7 +79,7 @@ final class BankClosing {
 
     private SortedMap<Integer, Long> balances() {
         SortedMap<Integer, Long> balances = new TreeMap<>();
-        Transaction transaction = begin();
+        OldTransaction transaction = begin();
         for (int account = 0; account < BankKeys.ACCOUNTS; account++) {
             balances.put(account, BankKeys.numberOf(transaction.get(BankKeys.account(account))));
         }
@@ -108,7 +109,7 @@ final class BankClosing {
     private void lockAll() {
         List<ByteSlice> keys = new ArrayList<>(BankKeys.accounts());
         keys.addAll(BankKeys.registers());
-        Transaction transaction = begin();
+        OldTransaction transaction = begin();
         transaction.lock(keys, WaitPolicy.WAIT);
         transaction.rollback();
     }
@@ -149,8 +150,8 @@ final class BankClosing {
         return locks;
     }
 
-    private Transaction begin() {
-        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+    private OldTransaction begin() {
+        OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
         transaction.beginStatement();
         return transaction;
     }

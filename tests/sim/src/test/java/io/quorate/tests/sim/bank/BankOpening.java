@@ -10,7 +10,7 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.util.List;
 
 /// Splits the key space and fills the accounts, before any fault.
@@ -60,7 +60,7 @@ public final class BankOpening {
     }
 
     private void fill() {
-        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+        OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
         transaction.beginStatement();
         BankKeys.accounts()
                 .forEach(key -> transaction.put(key, BankKeys.number(BankKeys.OPENING_BALANCE)));

@@ -15,7 +15,7 @@ import io.quorate.sim.check.Transaction.Step;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -64,7 +64,7 @@ final class ListAppendClient {
         List<Step> steps = new ArrayList<>();
         int place = history.transactions.size();
         history.transactions.add(entry(Outcome.ABORTED, steps, calledAt));
-        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+        OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
         Outcome outcome = Outcome.COMMITTED;
         try {
             int first = random.nextInt(LISTS);
@@ -84,7 +84,7 @@ final class ListAppendClient {
         return outcome == Outcome.COMMITTED;
     }
 
-    private void visit(Transaction transaction, long list, boolean appends, List<Step> steps) {
+    private void visit(OldTransaction transaction, long list, boolean appends, List<Step> steps) {
         transaction.beginStatement();
         ByteSlice stored = transaction.get(key(list));
         String text = stored == null ? "" : stored.toUtf8();

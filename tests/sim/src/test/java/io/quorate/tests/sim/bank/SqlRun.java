@@ -19,7 +19,8 @@ import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
 import io.quorate.tests.sim.slices.MovingSlices;
 import io.quorate.tests.sim.slices.SliceChanges;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -133,7 +134,7 @@ final class SqlRun implements AutoCloseable {
     /// What the keys of rows begin with, for each table and index that has some.
     private static Set<ByteSlice> storages(Cluster.Node node) {
         Set<ByteSlice> found = new TreeSet<>();
-        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+        OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
         transaction.beginStatement();
         try (Transaction.RowCursor rows =
                 transaction.scan(KeyRange.prefix(ByteSlice.utf8("t")), false, 0)) {

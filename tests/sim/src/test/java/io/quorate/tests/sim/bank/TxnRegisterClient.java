@@ -8,7 +8,7 @@ import io.quorate.sim.check.RegisterAction;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.List;
 
@@ -39,7 +39,7 @@ final class TxnRegisterClient {
         int register = random.nextInt(BankKeys.REGISTERS);
         ByteSlice key = BankKeys.register(register);
         RegisterHistory.Call call = history.call(number, register, world.nowNanos());
-        Transaction transaction =
+        OldTransaction transaction =
                 node.transactions()
                         .begin(Statements.KINDS.get(random.nextInt(Statements.KINDS.size())));
         try {
@@ -59,7 +59,7 @@ final class TxnRegisterClient {
         }
     }
 
-    private void read(Transaction transaction, ByteSlice key, RegisterHistory.Call call) {
+    private void read(OldTransaction transaction, ByteSlice key, RegisterHistory.Call call) {
         transaction.setFollowerReads(random.chance(0.5));
         transaction.beginStatement();
         long seen = BankKeys.numberOf(transaction.get(key));
@@ -68,7 +68,7 @@ final class TxnRegisterClient {
         history.done(call, new RegisterAction.Read(seen), world.nowNanos());
     }
 
-    private void write(Transaction transaction, ByteSlice key, RegisterHistory.Call call) {
+    private void write(OldTransaction transaction, ByteSlice key, RegisterHistory.Call call) {
         RegisterAction write = new RegisterAction.Write(call.id());
         history.tries(call, write);
         Statements.run(transaction, () -> transaction.put(key, BankKeys.number(call.id())));
@@ -76,7 +76,8 @@ final class TxnRegisterClient {
         history.done(call, write, world.nowNanos());
     }
 
-    private void compareAndSet(Transaction transaction, ByteSlice key, RegisterHistory.Call call) {
+    private void compareAndSet(
+            OldTransaction transaction, ByteSlice key, RegisterHistory.Call call) {
         long expected = lastSeen;
         history.tries(call, new RegisterAction.CompareAndSet(expected, call.id(), null));
         boolean[] succeeds = new boolean[1];

@@ -22,8 +22,9 @@ import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Gateways;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -382,7 +383,7 @@ class ReplicationSlotsTest {
 
     private SlotStore slots() {
         return gateways.call(
-                random, (node, _) -> new SlotStore(new NodeTransactions(node.transactions())));
+                random, (node, _) -> new SlotStore(new TransactionManager(node.transactions())));
     }
 
     @Test
@@ -622,7 +623,7 @@ class ReplicationSlotsTest {
         return gateways.call(
                 random,
                 (node, _) -> {
-                    Transaction reader = node.transactions().readAt(node.tso().oracle().next());
+                    OldTransaction reader = node.transactions().readAt(node.tso().oracle().next());
                     try (Transaction.RowCursor rows =
                             reader.scan(KeyRange.prefix(ByteSlice.utf8(prefix)), false, 1)) {
                         return rows.next() != null;

@@ -12,7 +12,7 @@ import io.quorate.sql.feed.PgOutputReader;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.schema.Gateways;
-import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -286,7 +286,7 @@ class SubscriptionRulesTest {
             String worker = text(target, "SELECT pid FROM pg_stat_subscription");
             long oid = Long.parseLong(text(target, "SELECT oid FROM pg_subscription"));
             SubscriptionRows.call(
-                    new NodeTransactions(node.transactions()),
+                    new TransactionManager(node.transactions()),
                     oid,
                     rows -> rows.claim(Integer.parseInt(worker)));
             source.execute("INSERT INTO t VALUES (1)");

@@ -19,9 +19,10 @@ import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ record AppendClient(
         int place = history.transactions.size();
         history.transactions.add(entry(Outcome.ABORTED, steps, calledAt));
         LockMode mode = random.chance(0.5) ? LockMode.PESSIMISTIC : LockMode.OPTIMISTIC;
-        Transaction transaction =
+        OldTransaction transaction =
                 node.transactions()
                         .begin(
                                 new TransactionOptions(
@@ -94,7 +95,7 @@ record AppendClient(
         return outcome == Outcome.COMMITTED;
     }
 
-    private void step(Transaction transaction, int list, List<Step> steps) {
+    private void step(OldTransaction transaction, int list, List<Step> steps) {
         ByteSlice key = history.key(list);
         switch (random.nextInt(8)) {
             case 0, 1 -> steps.add(read(list, transaction.get(key)));
@@ -130,7 +131,7 @@ record AppendClient(
         }
     }
 
-    private void scan(Transaction transaction, int from, int to, List<Step> steps) {
+    private void scan(OldTransaction transaction, int from, int to, List<Step> steps) {
         Map<ByteSlice, ByteSlice> found = new TreeMap<>();
         try (Transaction.RowCursor rows =
                 transaction.scan(

@@ -11,8 +11,9 @@ import io.quorate.sim.SimRandom;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +30,7 @@ record ForeignKeyClient(Cluster.Node node, SimRandom random) {
 
     /// One transaction; true if it committed.
     boolean operate() {
-        Transaction transaction =
+        OldTransaction transaction =
                 node.transactions()
                         .begin(Statements.KINDS.get(random.nextInt(Statements.KINDS.size())));
         int number = random.nextInt(PARENTS);
@@ -55,7 +56,8 @@ record ForeignKeyClient(Cluster.Node node, SimRandom random) {
         }
     }
 
-    private void change(Transaction transaction, int kind, ByteSlice parent, ByteSlice children) {
+    private void change(
+            OldTransaction transaction, int kind, ByteSlice parent, ByteSlice children) {
         List<ByteSlice> found = keys(transaction, children);
         assertThat(found.isEmpty() || transaction.get(parent) != null)
                 .as("the parent of %s", found)
@@ -74,7 +76,7 @@ record ForeignKeyClient(Cluster.Node node, SimRandom random) {
         }
     }
 
-    private static List<ByteSlice> keys(Transaction transaction, ByteSlice prefix) {
+    private static List<ByteSlice> keys(OldTransaction transaction, ByteSlice prefix) {
         List<ByteSlice> keys = new ArrayList<>();
         try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(prefix), false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {

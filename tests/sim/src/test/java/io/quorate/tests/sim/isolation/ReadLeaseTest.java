@@ -12,7 +12,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -56,8 +56,7 @@ class ReadLeaseTest {
         world.run(
                 node.env(),
                 () -> {
-                    InternalTransaction writer =
-                            InternalTransaction.of(node.transactions().begin(OPTIONS));
+                    Transaction writer = Transaction.of(node.transactions().begin(OPTIONS));
                     writer.statement().put(KEY, ByteSlice.utf8(value));
                     writer.commit(Timestamp.MAX);
                 });
@@ -68,8 +67,7 @@ class ReadLeaseTest {
         return world.call(
                 node.env(),
                 () -> {
-                    InternalTransaction reader =
-                            InternalTransaction.of(node.transactions().begin(OPTIONS));
+                    Transaction reader = Transaction.of(node.transactions().begin(OPTIONS));
                     try {
                         reader.statement().chooseNewest(KEY, null);
                         return reader.statement().get(KEY).toUtf8();

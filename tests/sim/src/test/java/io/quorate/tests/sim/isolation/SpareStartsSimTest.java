@@ -22,7 +22,7 @@ import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,8 +164,7 @@ class SpareStartsSimTest {
         }
 
         private boolean increment(Cluster.Node node) {
-            InternalTransaction transaction =
-                    InternalTransaction.of(node.transactions().begin(OPTIONS));
+            Transaction transaction = Transaction.of(node.transactions().begin(OPTIONS));
             transaction.acceptSpareStart();
             Timestamp seen = node.tso().oracle().lastSeen();
             try {

@@ -22,8 +22,8 @@ import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -452,7 +452,7 @@ class ForwardingFaultsTest {
 
     @Test
     void anAbandonedLeafLeavesTheLocksThatItsRootHasTakenSince() {
-        InternalTransaction root = beginWithLock();
+        Transaction root = beginWithLock();
         LeafTransactions.Leaf leaf = leafOf(root);
         assertThat(lock(leader, leaf.transaction(), SECOND)).isEmpty();
         assertThat(lock(gateway, root, SECOND)).isEmpty();
@@ -461,8 +461,7 @@ class ForwardingFaultsTest {
         assertThat(
                         lock(
                                 third,
-                                InternalTransaction.of(
-                                        cluster.node(third).transactions().begin(LOCKING)),
+                                Transaction.of(cluster.node(third).transactions().begin(LOCKING)),
                                 SECOND))
                 .isEqualTo("55P03");
     }
@@ -470,22 +469,21 @@ class ForwardingFaultsTest {
     @Test
     void anAbandonedLeafReleasesTheLocksOfAStartThatItDrew() {
         LeafTransactions.Leaf leaf =
-                leafOf(InternalTransaction.of(cluster.node(gateway).transactions().begin(LOCKING)));
+                leafOf(Transaction.of(cluster.node(gateway).transactions().begin(LOCKING)));
         assertThat(lock(leader, leaf.transaction(), SECOND)).isEmpty();
 
         world.run(cluster.node(leader).env(), leaf::abandon);
         assertThat(
                         lock(
                                 third,
-                                InternalTransaction.of(
-                                        cluster.node(third).transactions().begin(LOCKING)),
+                                Transaction.of(cluster.node(third).transactions().begin(LOCKING)),
                                 SECOND))
                 .isEmpty();
     }
 
     @Test
     void aLeafOfACommittedTransactionFailsWithoutAnInternalError() {
-        InternalTransaction root = beginWithLock();
+        Transaction root = beginWithLock();
         LeafTransactions.Leaf leaf = leafOf(root);
         world.run(
                 cluster.node(gateway).env(),
@@ -655,21 +653,20 @@ class ForwardingFaultsTest {
         return cluster.node(node).transactions().leaves();
     }
 
-    private InternalTransaction beginWithLock() {
-        InternalTransaction root =
-                InternalTransaction.of(cluster.node(gateway).transactions().begin(LOCKING));
+    private Transaction beginWithLock() {
+        Transaction root = Transaction.of(cluster.node(gateway).transactions().begin(LOCKING));
         assertThat(lock(gateway, root, FIRST)).isEmpty();
         return root;
     }
 
-    private LeafTransactions.Leaf leafOf(InternalTransaction root) {
+    private LeafTransactions.Leaf leafOf(Transaction root) {
         ByteSlice seed =
                 on(gateway, () -> leaves(gateway).fork(root, List.of(KeyRange.ALL), false).seed());
         return on(leader, () -> leaves(leader).beginLeaf(seed));
     }
 
     /// The SQLSTATE; empty on success.
-    private String lock(NodeId node, InternalTransaction transaction, ByteSlice key) {
+    private String lock(NodeId node, Transaction transaction, ByteSlice key) {
         return on(
                 node,
                 () -> {

@@ -9,7 +9,8 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.ShopSchema;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -454,7 +455,7 @@ class FlashbackTest {
         return database.world.call(
                 node.env(),
                 () -> {
-                    Transaction reader = node.transactions().readAt(node.tso().oracle().next());
+                    OldTransaction reader = node.transactions().readAt(node.tso().oracle().next());
                     try (Transaction.RowCursor cursor = reader.scan(TABLES, false, 0)) {
                         return Stream.generate(cursor::next).takeWhile(Objects::nonNull).count();
                     } finally {

@@ -9,7 +9,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.sim.LinkQuality;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -140,7 +140,7 @@ class NotificationFaultsTest {
         return database.world.call(
                 node.env(),
                 () -> {
-                    Transaction reading = node.transactions().readAt(node.tso().oracle().next());
+                    OldTransaction reading = node.transactions().readAt(node.tso().oracle().next());
                     return reading.scanEach(List.of(STORED), 1_000).getFirst().stream()
                             .map(row -> row.key())
                             .toList();

@@ -13,7 +13,7 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.bank.BankOpening;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,7 +91,7 @@ class CacheSpreadSimTest {
     }
 
     private static void fill(Cluster.Node node) {
-        Transaction writer = node.transactions().begin(Statements.AUTOCOMMIT);
+        OldTransaction writer = node.transactions().begin(Statements.AUTOCOMMIT);
         for (int row = 0; row < ROWS; row++) {
             ByteSlice key = key(row);
             Statements.run(writer, () -> writer.put(key, ByteSlice.utf8("value")));
@@ -112,7 +112,7 @@ class CacheSpreadSimTest {
 
     private void readRows(Cluster.Node node) {
         while (!areClientsStopped) {
-            Transaction reader = node.transactions().begin(Statements.SNAPSHOT);
+            OldTransaction reader = node.transactions().begin(Statements.SNAPSHOT);
             ByteSlice key = key(random.nextInt(ROWS));
             Statements.run(reader, () -> assertThat(reader.get(key)).isNotNull());
             reader.rollback();

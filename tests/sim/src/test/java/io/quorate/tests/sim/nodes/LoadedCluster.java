@@ -21,7 +21,7 @@ import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.bank.BankKeys;
 import io.quorate.tests.sim.bank.BankOpening;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -160,7 +160,7 @@ final class LoadedCluster implements AutoCloseable {
         world.run(
                 node.env(),
                 () -> {
-                    Transaction reader = node.transactions().begin(Statements.SNAPSHOT);
+                    OldTransaction reader = node.transactions().begin(Statements.SNAPSHOT);
                     Statements.run(
                             reader,
                             () -> assertThat(keys).allMatch(key -> reader.get(key) != null));
@@ -208,7 +208,7 @@ final class LoadedCluster implements AutoCloseable {
     }
 
     private void insert(Cluster.Node node, ByteSlice key) {
-        Transaction transaction = node.transactions().begin(Statements.AUTOCOMMIT);
+        OldTransaction transaction = node.transactions().begin(Statements.AUTOCOMMIT);
         try {
             if (limit == Limit.CPU) {
                 NodeId leader =

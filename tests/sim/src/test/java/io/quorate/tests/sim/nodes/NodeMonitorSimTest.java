@@ -9,9 +9,10 @@ import io.quorate.server.monitor.Overview;
 import io.quorate.sql.QuorateSql;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.TransactionManager.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -81,17 +82,17 @@ class NodeMonitorSimTest extends SqlOnNodes {
     }
 
     /// Transactions that wait before they begin, as on an overloaded node with fast disks and links.
-    private TransactionManager delayed(AtomicLong seconds) {
+    private OldTransactionManager delayed(AtomicLong seconds) {
         Cluster.Node node = cluster.node(WATCHER);
-        return new TransactionManager() {
+        return new OldTransactionManager() {
             @Override
-            public Transaction begin(TransactionOptions options) {
+            public OldTransaction begin(TransactionOptions options) {
                 node.env().tasks().sleepNanos(Duration.ofSeconds(seconds.get()).toNanos());
                 return node.transactions().begin(options);
             }
 
             @Override
-            public Transaction readAt(Timestamp snapshot) {
+            public OldTransaction readAt(Timestamp snapshot) {
                 return node.transactions().readAt(snapshot);
             }
 
@@ -102,7 +103,7 @@ class NodeMonitorSimTest extends SqlOnNodes {
         };
     }
 
-    private NodeMonitor startMonitor(TransactionManager transactions) {
+    private NodeMonitor startMonitor(OldTransactionManager transactions) {
         Cluster.Node node = cluster.node(WATCHER);
         QuorateSql engine = engines.of(WATCHER);
         return world.call(

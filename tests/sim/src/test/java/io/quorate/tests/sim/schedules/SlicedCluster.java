@@ -17,7 +17,7 @@ import io.quorate.tests.sim.locks.SimulatedDatabase;
 import io.quorate.tests.sim.slices.GroupLayout;
 import io.quorate.tests.sim.slices.MovingSlices;
 import io.quorate.tests.sim.slices.SliceChanges;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -101,7 +101,7 @@ final class SlicedCluster {
         }
         ByteSlice value =
                 KeyParts.of(SqlType.INT8, ColumnOrder.ASCENDING, 1L + random.nextInt(KEYS));
-        Transaction reader = node.transactions().begin(Statements.SNAPSHOT);
+        OldTransaction reader = node.transactions().begin(Statements.SNAPSHOT);
         try {
             Statements.run(
                     reader,

@@ -17,8 +17,9 @@ import io.quorate.tests.sim.schema.Scenario.Connection;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,7 +125,7 @@ final class NarrowColumnsTest {
         scenario.world.call(
                 node.env(),
                 () -> {
-                    Transaction raw =
+                    OldTransaction raw =
                             node.transactions()
                                     .begin(
                                             new TransactionOptions(

@@ -22,7 +22,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -377,8 +377,8 @@ final class UnreadVersionsTest {
         scenario.world.runFor(Duration.ofMillis(1_100 - millis));
     }
 
-    private static InternalTransaction begin(Cluster.Node node) {
-        return InternalTransaction.of(
+    private static Transaction begin(Cluster.Node node) {
+        return Transaction.of(
                 node.transactions()
                         .begin(
                                 new TransactionOptions(
@@ -389,13 +389,13 @@ final class UnreadVersionsTest {
                                         0)));
     }
 
-    private static long versionIn(InternalTransaction transaction) {
+    private static long versionIn(Transaction transaction) {
         ByteSlice row = transaction.statement().get(CatalogImage.versionRange().start());
         return new ByteReader(row).getLong();
     }
 
     private static long newestVersion(Cluster.Node node) {
-        InternalTransaction transaction = begin(node);
+        Transaction transaction = begin(node);
         try {
             return versionIn(transaction);
         } finally {
@@ -404,7 +404,7 @@ final class UnreadVersionsTest {
     }
 
     private static void commitSettingWithoutLock(Cluster.Node node) {
-        InternalTransaction transaction = begin(node);
+        Transaction transaction = begin(node);
         CatalogEdits edits = new CatalogEdits();
         edits.writer(Catalog.SHARED).putSetting("history_retention", "2h");
         edits.writeTo(

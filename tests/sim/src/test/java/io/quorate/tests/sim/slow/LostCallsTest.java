@@ -11,7 +11,7 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +54,7 @@ class LostCallsTest {
         world.run(
                 gateway.env(),
                 () -> {
-                    Transaction transaction = withSnapshot(gateway);
+                    OldTransaction transaction = withSnapshot(gateway);
 
                     assertLossCosts(TRY, () -> transaction.lock(List.of(KEY), WaitPolicy.WAIT));
                 });
@@ -78,7 +78,7 @@ class LostCallsTest {
         world.run(
                 gateway.env(),
                 () -> {
-                    Transaction transaction = withSnapshot(gateway);
+                    OldTransaction transaction = withSnapshot(gateway);
                     transaction.endStatement();
                     transaction.setFollowerReads(true);
                     transaction.beginStatement();
@@ -88,8 +88,8 @@ class LostCallsTest {
     }
 
     /// A transaction in a statement, whose node knows the leader.
-    private static Transaction withSnapshot(Cluster.Node node) {
-        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+    private static OldTransaction withSnapshot(Cluster.Node node) {
+        OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
         transaction.beginStatement();
         assertThat(transaction.get(KEY.successor())).isNull();
         return transaction;

@@ -21,7 +21,7 @@ import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -148,12 +148,12 @@ final class CountedStores implements AutoCloseable {
     }
 
     /// Commits a transaction below the SQL layer.
-    void write(Consumer<Transaction> writes) {
+    void write(Consumer<OldTransaction> writes) {
         Cluster.Node node = cluster.node(new NodeId(1));
         world.run(
                 node.env(),
                 () -> {
-                    Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+                    OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
                     transaction.beginStatement();
                     writes.accept(transaction);
                     transaction.endStatement();

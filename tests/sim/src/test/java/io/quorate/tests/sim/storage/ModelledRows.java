@@ -15,8 +15,9 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -164,7 +165,7 @@ final class ModelledRows {
         SortedMap<ByteSlice, ByteSlice> read =
                 attempt(node -> {
                     SortedMap<ByteSlice, ByteSlice> found = new TreeMap<>();
-                    Transaction reader =
+                    OldTransaction reader =
                             node.transactions().beginAt(Statements.SNAPSHOT, state.at());
                     try {
                         reader.beginStatement();
@@ -225,7 +226,7 @@ final class ModelledRows {
         Timestamp commit =
                 retry(node -> {
                     attempts.incrementAndGet();
-                    Transaction writer =
+                    OldTransaction writer =
                             node.transactions()
                                     .begin(
                                             Statements.KINDS.get(

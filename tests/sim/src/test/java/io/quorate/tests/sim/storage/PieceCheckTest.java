@@ -8,7 +8,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.internal.AttachedKeys;
 import io.quorate.sql.row.Keys;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class PieceCheckTest {
                     "CREATE TABLE t (id int PRIMARY KEY, v text); INSERT INTO t VALUES (7, repeat('long', 100000))");
             List<ByteSlice> keys = new ArrayList<>();
             stores.write(raw ->
-                    InternalTransaction.of(raw)
+                    Transaction.of(raw)
                             .statement()
                             .scanWithAttached(
                                     KeyRange.prefix(Keys.ROWS), (key, _) -> keys.add(key)));

@@ -19,7 +19,8 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -164,11 +165,11 @@ final class EntrySizeTest {
         assertThat(isLoaded).isTrue();
     }
 
-    private <T> T commit(Function<Transaction, T> work) {
+    private <T> T commit(Function<OldTransaction, T> work) {
         return cluster.world.call(
                 node().env(),
                 () -> {
-                    Transaction raw = node().transactions().begin(Statements.SNAPSHOT);
+                    OldTransaction raw = node().transactions().begin(Statements.SNAPSHOT);
                     raw.beginStatement();
                     T result = work.apply(raw);
                     raw.endStatement();

@@ -15,9 +15,10 @@ import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -76,7 +77,7 @@ class VectorBackpressureTest {
     @Test
     void writersGoOnSlowlyAndCanBeCancelledWhileMaintenanceHangs() {
         ByteSlice head = indexKeys().key(Section.HEAD);
-        Transaction blocker = begin(raw -> raw.lock(List.of(head), WaitPolicy.WAIT));
+        OldTransaction blocker = begin(raw -> raw.lock(List.of(head), WaitPolicy.WAIT));
         writer.run(insert(BACKLOG));
         writer.run(insert(CHECKED));
         cluster.world.runFor(Duration.ofMillis(100));
@@ -104,7 +105,7 @@ class VectorBackpressureTest {
     @LongTier
     void aTransactionWhoseSchemaChangeStopsMaintenanceDoesNotWait() {
         ByteSlice head = indexKeys().key(Section.HEAD);
-        Transaction blocker = begin(raw -> raw.lock(List.of(head), WaitPolicy.WAIT));
+        OldTransaction blocker = begin(raw -> raw.lock(List.of(head), WaitPolicy.WAIT));
         writer.run(insert(BACKLOG));
         writer.run("BEGIN; ALTER TABLE t ADD CHECK (id <> '')");
         cluster.world.run(node().env(), blocker::rollback);
@@ -174,7 +175,7 @@ class VectorBackpressureTest {
         return cluster.world.call(
                 node().env(),
                 () -> {
-                    Transaction raw = node().transactions().readAt(node().tso().oracle().next());
+                    OldTransaction raw = node().transactions().readAt(node().tso().oracle().next());
                     try (Transaction.RowCursor keys =
                             raw.scan(KeyRange.prefix(Keys.ROWS), true, 0)) {
                         ByteSlice key = keys.next().key();
@@ -187,14 +188,14 @@ class VectorBackpressureTest {
     }
 
     /// Does work in a new transaction below SQL, and returns that.
-    private Transaction begin(Consumer<Transaction> work) {
+    private OldTransaction begin(Consumer<OldTransaction> work) {
         TransactionOptions options =
                 new TransactionOptions(
                         Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, false, false, 0);
         return cluster.world.call(
                 node().env(),
                 () -> {
-                    Transaction raw = node().transactions().begin(options);
+                    OldTransaction raw = node().transactions().begin(options);
                     work.accept(raw);
                     return raw;
                 });

@@ -4,20 +4,21 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.TransactionManager.Outcome;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Begins transactions on this node.
-public interface TransactionManager {
+public interface OldTransactionManager {
     /// Whatever it waits for, a [cancel][io.quorate.common.env.Cancellation] of its caller's work ends that with
     /// QUERY_CANCELED. Only a commit that may have happened goes on until it knows.
-    Transaction begin(TransactionOptions options);
+    OldTransaction begin(TransactionOptions options);
 
     /// As [#begin], but all statements read at `snapshot`, and a version after it conflicts with a write.
     ///
     /// @param options not READ COMMITTED
     /// @param snapshot even, and not after the oracle's time
-    default Transaction beginAt(TransactionOptions options, Timestamp snapshot) {
+    default OldTransaction beginAt(TransactionOptions options, Timestamp snapshot) {
         throw new QuorateException(
                 ErrorCode.FEATURE_NOT_SUPPORTED, "this store cannot begin at a given snapshot");
     }
@@ -25,9 +26,9 @@ public interface TransactionManager {
     /// A transaction that only reads, and sees what another one sees that runs here or on another node and
     /// has written nothing.
     ///
-    /// @param snapshot the other's [Transaction#readTimestamp]: as long as that one runs, what there was
+    /// @param snapshot the other's [OldTransaction#readTimestamp]: as long as that one runs, what there was
     ///     is kept
-    Transaction readAt(Timestamp snapshot);
+    OldTransaction readAt(Timestamp snapshot);
 
     /// For bulk loads.
     default PageLoader loader() {
@@ -54,7 +55,7 @@ public interface TransactionManager {
     }
 
     /// @param lagNanos the age of its snapshot when it began, at most
-    record Stale(Transaction transaction, long lagNanos) {}
+    record Stale(OldTransaction transaction, long lagNanos) {}
 
     /// The deadlock detector, for waits that are not for row locks.
     default WaitGraph waitGraph() {
@@ -70,11 +71,5 @@ public interface TransactionManager {
     /// @param isRunning by the start timestamp; asked only while the outcome is open
     default Outcome outcome(String token, Predicate<Timestamp> isRunning) {
         return outcome(token);
-    }
-
-    enum Outcome {
-        COMMITTED,
-        ABORTED,
-        IN_PROGRESS
     }
 }

@@ -1,11 +1,18 @@
 package io.quorate.txn.api;
 
+import static io.quorate.txn.internal.Transaction.SCAN_EACH_BYTES_MAX;
+
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.Transaction.LockedRow;
+import io.quorate.txn.internal.Transaction.Program;
+import io.quorate.txn.internal.Transaction.ProgramCursor;
+import io.quorate.txn.internal.Transaction.RowCursor;
+import io.quorate.txn.internal.Transaction.View;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -18,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// them. Errors are [QuorateException]s: NEWER_ROW (run the statement again), SERIALIZATION_FAILURE,
 /// DEADLOCK_DETECTED, LOCK_NOT_AVAILABLE, TRANSACTION_RESOLUTION_UNKNOWN, CANNOT_CONNECT_NOW. After
 /// any error but NEWER_ROW and LOCK_NOT_AVAILABLE only `rollback` may be called.
-public interface Transaction {
+public interface OldTransaction {
     Timestamp start();
 
     /// The start timestamp if it is drawn and the transaction has not ended. Draws none; any thread may ask.
@@ -77,9 +84,6 @@ public interface Transaction {
                 ? null
                 : values;
     }
-
-    /// What [#scanEach] reads at most, besides one page.
-    long SCAN_EACH_BYTES_MAX = 4 << 20;
 
     /// The rows of ranges that are thought to be short, read together: those of each in key order, or null where
     /// there are `rowsMax` or more. Past [#SCAN_EACH_BYTES_MAX] any may be null.
@@ -150,16 +154,6 @@ public interface Transaction {
     /// not know what it wrote.
     @Nullable ProgramCursor run(List<KeyRange> ranges, Program program);
 
-    /// A program of the regions.
-    ///
-    /// @param isBrief whether it gives no more for many rows than for few: then each region is asked for
-    ///     one result where there are several
-    record Program(ByteSlice code, boolean isBrief) {
-        public static Program of(ByteSlice code) {
-            return new Program(code, false);
-        }
-    }
-
     /// Locks keys for this transaction and returns their values as of the lock, by position; null
     /// where there is none, and `skipped` where SKIP_LOCKED passed a key over. In OPTIMISTIC mode the
     /// keys are only noted, checked by a commit that writes, and their values are those of the snapshot. A version
@@ -206,7 +200,7 @@ public interface Transaction {
     /// latest. A put alone counts as NO_KEY_UPDATE, a deletion as UPDATE.
     default void changesKeyOf(ByteSlice key) {}
 
-    /// Declares a range that was read on this transaction's behalf through [TransactionManager#readAt], so that a
+    /// Declares a range that was read on this transaction's behalf through [OldTransactionManager#readAt], so that a
     /// SERIALIZABLE commit validates it, also inside an [excluded][#excludeFromValidation] range.
     default void countAsRead(KeyRange range) {}
 
@@ -266,7 +260,7 @@ public interface Transaction {
 
     /// Declares that `parent` is blocked until this transaction ends, so that deadlock detection counts
     /// this one's lock waits as the parent's. This one must hold no lock while it waits.
-    default void waitOnBehalfOf(Transaction parent) {}
+    default void waitOnBehalfOf(OldTransaction parent) {}
 
     /// True if there is anything to commit.
     boolean hasWrites();
@@ -298,59 +292,4 @@ public interface Transaction {
     /// Ends it without a trace. Never throws for what the network does: what cannot be cleaned up now
     /// is resolved by the next transaction that meets it.
     void rollback();
-
-    /// A snapshot with the transaction's writes up to one moment. Valid until the transaction ends; writes that
-    /// are rolled back leave it.
-    interface View {
-        /// Runs an action whose reads through the transaction see this view. It must not write.
-        void read(Runnable action);
-
-        /// Inside [#read], locks a row of the view. At READ COMMITTED a newer version is locked and returned, since
-        /// a cursor cannot restart. Null if the row is gone, skipped, or was written by this transaction since.
-        default @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait) {
-            return lock(key, wait);
-        }
-
-        /// In the mode UPDATE.
-        @Nullable LatestRow lock(ByteSlice key, WaitPolicy wait);
-    }
-
-    /// @param changed whether the view has another value
-    record LatestRow(ByteSlice value, boolean changed) {}
-
-    record LockedRow(boolean skipped, @Nullable ByteSlice value) {}
-
-    /// The results of a program: a batch for each part of the ranges, in the order of the keys.
-    interface ProgramCursor extends AutoCloseable {
-        /// The next batch, or null after the last. Ends with an error where the transaction was
-        /// interrupted.
-        @Nullable Piece next();
-
-        /// Offers a cheaper program for the rows that no region was asked for yet. The results of either must do.
-        default void continueWith(ByteSlice code) {}
-
-        /// What it took so far.
-        Effort effort();
-
-        /// What runs still is left to end by itself.
-        @Override
-        void close();
-    }
-
-    /// @param range the rows that the program saw
-    record Piece(KeyRange range, ByteSlice result) {}
-
-    /// @param regions how many were asked
-    /// @param requests how often
-    /// @param resultBytes how much they answered
-    record Effort(int regions, int requests, long resultBytes) {}
-
-    /// Rows one after the other.
-    interface RowCursor extends AutoCloseable {
-        /// The next row, or null after the last.
-        @Nullable KeyValue next();
-
-        @Override
-        void close();
-    }
 }

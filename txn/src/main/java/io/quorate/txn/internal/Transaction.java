@@ -2,9 +2,12 @@ package io.quorate.txn.internal;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.api.WaitPolicy;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -13,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// A transaction as the SQL engine uses it: its statements, its savepoints and its end. All reads, locks and writes go through a
 /// [TxnStatement]. One thread uses it at a time.
 ///
-/// Programs use the released [Transaction] instead, which is an adapter over this type. It also describes the errors, and the methods
+/// Programs use the released [OldTransaction] instead, which is an adapter over this type. It also describes the errors, and the methods
 /// that have no comment here.
-public interface InternalTransaction {
+public interface Transaction {
     /// Unwraps one of Quorate's transactions, and adapts any other.
-    static InternalTransaction of(Transaction released) {
+    static Transaction of(OldTransaction released) {
         return released instanceof Wrapper own ? own.unwrap() : new AdaptedTransaction(released);
     }
 
@@ -167,8 +170,76 @@ public interface InternalTransaction {
         OWN_VIEWS_HIDDEN
     }
 
-    /// A released [Transaction] that stands for an internal one.
-    interface Wrapper extends Transaction {
-        InternalTransaction unwrap();
+    /// A released [OldTransaction] that stands for an internal one.
+    interface Wrapper extends OldTransaction {
+        Transaction unwrap();
+    }
+
+    /// What one read of several ranges fetches at most, besides one page.
+    long SCAN_EACH_BYTES_MAX = 4 << 20;
+
+    /// A program of the regions.
+    ///
+    /// @param isBrief whether it gives no more for many rows than for few: then each region is asked for
+    ///     one result where there are several
+    record Program(ByteSlice code, boolean isBrief) {
+        public static Program of(ByteSlice code) {
+            return new Program(code, false);
+        }
+    }
+
+    /// A snapshot with the transaction's writes up to one moment. Valid until the transaction ends; writes that
+    /// are rolled back leave it.
+    interface View {
+        /// Runs an action whose reads through the transaction see this view. It must not write.
+        void read(Runnable action);
+
+        /// Inside [#read], locks a row of the view. At READ COMMITTED a newer version is locked and returned, since
+        /// a cursor cannot restart. Null if the row is gone, skipped, or was written by this transaction since.
+        default @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait) {
+            return lock(key, wait);
+        }
+
+        /// In the mode UPDATE.
+        @Nullable LatestRow lock(ByteSlice key, WaitPolicy wait);
+    }
+
+    /// @param changed whether the view has another value
+    record LatestRow(ByteSlice value, boolean changed) {}
+
+    record LockedRow(boolean skipped, @Nullable ByteSlice value) {}
+
+    /// The results of a program: a batch for each part of the ranges, in the order of the keys.
+    interface ProgramCursor extends AutoCloseable {
+        /// The next batch, or null after the last. Ends with an error where the transaction was
+        /// interrupted.
+        @Nullable Piece next();
+
+        /// Offers a cheaper program for the rows that no region was asked for yet. The results of either must do.
+        default void continueWith(ByteSlice code) {}
+
+        /// What it took so far.
+        Effort effort();
+
+        /// What runs still is left to end by itself.
+        @Override
+        void close();
+    }
+
+    /// @param range the rows that the program saw
+    record Piece(KeyRange range, ByteSlice result) {}
+
+    /// @param regions how many were asked
+    /// @param requests how often
+    /// @param resultBytes how much they answered
+    record Effort(int regions, int requests, long resultBytes) {}
+
+    /// Rows one after the other.
+    interface RowCursor extends AutoCloseable {
+        /// The next row, or null after the last.
+        @Nullable KeyValue next();
+
+        @Override
+        void close();
     }
 }

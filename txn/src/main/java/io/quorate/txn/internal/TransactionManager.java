@@ -2,42 +2,42 @@ package io.quorate.txn.internal;
 
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.api.PageLoader;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitGraph;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The SQL engine's source of transactions, and its one boundary to the released [TransactionManager], which describes the
+/// The SQL engine's source of transactions, and its one boundary to the released [OldTransactionManager], which describes the
 /// methods. Quorate's own transactions are unwrapped; any other becomes an [AdaptedTransaction].
-public final class NodeTransactions {
-    private final TransactionManager manager;
+public final class TransactionManager {
+    private final OldTransactionManager manager;
 
-    public record Stale(InternalTransaction transaction, long lagNanos) {}
+    public record Stale(Transaction transaction, long lagNanos) {}
 
-    public NodeTransactions(TransactionManager manager) {
+    public TransactionManager(OldTransactionManager manager) {
         this.manager = manager;
     }
 
-    public InternalTransaction begin(TransactionOptions options) {
-        return InternalTransaction.of(manager.begin(options));
+    public Transaction begin(TransactionOptions options) {
+        return Transaction.of(manager.begin(options));
     }
 
-    public InternalTransaction beginAt(TransactionOptions options, Timestamp snapshot) {
-        return InternalTransaction.of(manager.beginAt(options, snapshot));
+    public Transaction beginAt(TransactionOptions options, Timestamp snapshot) {
+        return Transaction.of(manager.beginAt(options, snapshot));
     }
 
-    public InternalTransaction readAt(Timestamp snapshot) {
-        return InternalTransaction.of(manager.readAt(snapshot));
+    public Transaction readAt(Timestamp snapshot) {
+        return Transaction.of(manager.readAt(snapshot));
     }
 
     public @Nullable Stale beginStale(long lagNanosMax) {
-        TransactionManager.Stale stale = manager.beginStale(lagNanosMax);
+        OldTransactionManager.Stale stale = manager.beginStale(lagNanosMax);
         return stale == null
                 ? null
-                : new Stale(InternalTransaction.of(stale.transaction()), stale.lagNanos());
+                : new Stale(Transaction.of(stale.transaction()), stale.lagNanos());
     }
 
     public long staleLagNanos() {
@@ -77,5 +77,11 @@ public final class NodeTransactions {
 
     public TransactionManager.Outcome outcome(String token, Predicate<Timestamp> isRunning) {
         return manager.outcome(token, isRunning);
+    }
+
+    public enum Outcome {
+        COMMITTED,
+        ABORTED,
+        IN_PROGRESS
     }
 }
