@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
 
 /// CREATE TABLE AS, SELECT INTO and CREATE MATERIALIZED VIEW: a table made for the rows of a query.
 final class CreateTableAs {
-    private final DdlExecutor ddl;
+    private final CreateTable tables;
     private final DdlStatementSession session;
     private final Runnable adopt;
 
     /// @param adopt gives the new table its owner
-    CreateTableAs(DdlExecutor ddl, DdlStatementSession session, Runnable adopt) {
-        this.ddl = ddl;
+    CreateTableAs(CreateTable tables, DdlStatementSession session, Runnable adopt) {
+        this.tables = tables;
         this.session = session;
         this.adopt = adopt;
     }
@@ -73,7 +73,8 @@ final class CreateTableAs {
                 return tag;
             }
             MaterializedQuery kept = new MaterializedQuery(bound.query(), create.withData());
-            table = ddl.keepQuery(table, kept, session);
+            table = table.change().query(kept).build();
+            session.changes().put(table);
         } else {
 
             List<OutputColumn> columns = session.columnsOf(query);
@@ -158,7 +159,7 @@ final class CreateTableAs {
 
     /// Null where IF NOT EXISTS found one.
     private @Nullable TableDescriptor createTable(TableStatement.CreateTable create) {
-        TableDescriptor table = ddl.createTable(create, session);
+        TableDescriptor table = tables.run(create);
         adopt.run();
         return table;
     }

@@ -20,10 +20,15 @@ import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.CrossDatabaseNames;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.LaterNames;
+import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.role.LargeObjectChanges;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
+import io.quorate.sql.ddl.routine.OperatorChanges;
+import io.quorate.sql.ddl.routine.RangeBuilder;
+import io.quorate.sql.ddl.routine.RoutineChanges;
 import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -31,17 +36,22 @@ import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
+import io.quorate.sql.ddl.type.DomainChanges;
 import io.quorate.sql.ddl.type.RowTypeUsers;
+import io.quorate.sql.ddl.type.TypeAlterations;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
+import io.quorate.sql.parse.ast.kind.Persistence;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -130,11 +140,11 @@ public final class DdlStatements {
     private String carryOut(TableStatement statement, DdlStatementSession session, Runnable adopt) {
         return switch (statement) {
             case TableStatement.CreateTable create -> {
-                ddl.createTable(create, session);
+                new CreateTable(meta, session).run(create);
                 yield "CREATE TABLE";
             }
             case TableStatement.CreateIndex create -> {
-                ddl.createIndex(create, false, session);
+                new IndexStatements(meta, session).create(create, false);
                 yield "CREATE INDEX";
             }
             case TableStatement.AlterTable alter -> {
@@ -142,12 +152,14 @@ public final class DdlStatements {
                 yield "ALTER " + alter.kind().sql();
             }
             case TableStatement.CreateTableAs create ->
-                    new CreateTableAs(ddl, session, adopt).run(create);
+                    new CreateTableAs(new CreateTable(meta, session), session, adopt).run(create);
         };
     }
 
     private String carryOut(
             ObjectStatement statement, DdlStatementSession session, Runnable adopt) {
+        Function<QualifiedName, String> place =
+                name -> ObjectNames.creationSchema(name, Persistence.PERMANENT, session);
         return switch (statement) {
             case ObjectStatement.CreateTrigger create -> {
                 new TriggerChanges(session).create(create);
@@ -192,19 +204,24 @@ public final class DdlStatements {
                 new PublicationChanges(session).alter(alter);
                 yield "ALTER PUBLICATION";
             }
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.PUBLICATION -> {
+                new PublicationChanges(session).drop(drop);
+                yield "DROP PUBLICATION";
+            }
             case ObjectStatement.Drop drop -> {
-                ddl.drop(drop, session);
+                new Drops(drop, session).run();
                 yield "DROP " + drop.kind().sql();
             }
-            case ObjectStatement.OnRoutines routines -> ddl.run(routines.command(), session);
+            case ObjectStatement.OnRoutines routines ->
+                    new RoutineChanges(session, place).run(routines.command());
             case ObjectStatement.InvalidateConstraints update ->
                     "UPDATE " + ConstraintInvalidation.run(update, session);
             case ObjectStatement.Truncate truncate -> {
-                ddl.truncate(truncate, session);
+                Truncate.run(truncate, true, session);
                 yield "TRUNCATE TABLE";
             }
             case ObjectStatement.CreateSequence create -> {
-                ddl.createSequence(create, session);
+                new SequenceChanges(session).create(create);
                 yield "CREATE SEQUENCE";
             }
             case ObjectStatement.AlterObject alter
@@ -223,7 +240,7 @@ public final class DdlStatements {
                 yield "COMMENT";
             }
             case ObjectStatement.CreateView create -> {
-                ddl.createView(create, session);
+                Views.create(create, session);
                 yield "CREATE VIEW";
             }
             case ObjectStatement.CreateSchema create -> {
@@ -249,41 +266,42 @@ public final class DdlStatements {
                 new ObjectChanges(session).alter(alter);
                 yield "ALTER " + alter.kind().sql();
             }
-            case ObjectStatement.OnOperators operators -> ddl.run(operators.command(), session);
+            case ObjectStatement.OnOperators operators ->
+                    new OperatorChanges(session, place).run(operators.command());
             case ObjectStatement.CreateRange create -> {
-                ddl.createRange(create, session);
+                new RangeBuilder(create, session, place).create();
                 yield "CREATE TYPE";
             }
             case ObjectStatement.CreateEnum create -> {
-                ddl.createEnum(create, session);
+                UserTypes.createEnum(create, session);
                 yield "CREATE TYPE";
             }
             case ObjectStatement.AddEnumValue add -> {
-                ddl.addEnumValue(add, session);
+                UserTypes.addValue(add, session);
                 yield "ALTER TYPE";
             }
             case ObjectStatement.RenameEnumValue rename -> {
-                ddl.renameEnumValue(rename, session);
+                UserTypes.renameValue(rename, session);
                 yield "ALTER TYPE";
             }
             case ObjectStatement.CreateComposite create -> {
-                ddl.createComposite(create, session);
+                UserTypes.createComposite(create, session);
                 yield "CREATE TYPE";
             }
             case ObjectStatement.AlterComposite alter -> {
-                ddl.alterComposite(alter, session);
+                TypeAlterations.alter(alter, session);
                 yield "ALTER TYPE";
             }
             case ObjectStatement.AlterDomain alter -> {
-                ddl.alterDomain(alter, session);
+                DomainChanges.apply(alter, session);
                 yield "ALTER DOMAIN";
             }
             case ObjectStatement.CreateDomain create -> {
-                ddl.createDomain(create, session);
+                UserTypes.createDomain(create, session);
                 yield "CREATE DOMAIN";
             }
             case ObjectStatement.CreateObject create -> {
-                ddl.createObject(create, session);
+                new ObjectChanges(session).create(create);
                 yield "CREATE " + create.kind().sql();
             }
             case ObjectStatement.RefreshCollation refresh -> {
@@ -291,7 +309,7 @@ public final class DdlStatements {
                 yield "ALTER COLLATION";
             }
             case ObjectStatement.RefreshMaterializedView refresh -> {
-                ddl.refresh(refresh, session);
+                MaterializedViews.refresh(refresh, session);
                 yield "REFRESH MATERIALIZED VIEW";
             }
             case ObjectStatement.AlterSequence alter -> {
@@ -360,7 +378,11 @@ public final class DdlStatements {
             return "ALTER ROLE";
         }
         Schema before = session.changes().known();
-        String tag = ddl.run(statement, session);
+        String tag =
+                Roles.run(
+                        statement,
+                        (owned, cascade) -> Drops.drop(owned, cascade, session),
+                        session);
         // DROP OWNED drops tables.
         PublicationUpkeep.after(statement, before, session);
         return tag;
@@ -369,7 +391,7 @@ public final class DdlStatements {
     /// The statements inside run as the schema's owner, and see the new schema first.
     private void createSchema(
             ObjectStatement.CreateSchema create, DdlStatementSession session, Runnable adopt) {
-        String name = ddl.createSchema(create, session);
+        String name = Namespaces.create(create, session);
         if (name == null) {
             return;
         }

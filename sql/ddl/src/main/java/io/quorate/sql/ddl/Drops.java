@@ -162,7 +162,7 @@ final class Drops {
                                 .orElseThrow());
     }
 
-    private static CommentTarget relation(long oid) {
+    static CommentTarget relation(long oid) {
         return new CommentTarget(CommentTarget.RELATION, oid, 0);
     }
 

@@ -12,20 +12,15 @@ import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.ObjectStatement.RefreshMaterializedView;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.Arrays;
 
 /// REFRESH MATERIALIZED VIEW. A view is filled under a number that
 /// nobody reads yet, and those who read it see the old answer until the change commits, CONCURRENTLY or
 /// not.
 final class MaterializedViews {
-    private final ClusterMeta meta;
+    private MaterializedViews() {}
 
-    MaterializedViews(ClusterMeta meta) {
-        this.meta = meta;
-    }
-
-    void refresh(RefreshMaterializedView statement, DdlSession session) {
+    static void refresh(RefreshMaterializedView statement, DdlSession session) {
         TableDescriptor found = find(statement.name(), session);
         MaterializedQuery query = found.query();
         if (query == null) {
@@ -38,7 +33,7 @@ final class MaterializedViews {
             session.changes().lock(DdlLock.DISCARD, found);
         }
         TableDescriptor refreshed =
-                found.withStorage(meta.allocateIds(1))
+                found.withStorage(session.newId())
                         .change()
                         .query(query.withPopulated(statement.withData()))
                         .build();

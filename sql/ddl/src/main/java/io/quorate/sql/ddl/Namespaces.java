@@ -16,6 +16,8 @@ import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.role.Ownership;
+import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -27,7 +29,6 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,10 +53,14 @@ public final class Namespaces {
     }
 
     /// The name of the new schema; null where IF NOT EXISTS found one.
-    static @Nullable String create(CreateSchema statement, ClusterMeta meta, DdlSession session) {
+    static @Nullable String create(CreateSchema statement, DdlSession session) {
+        Name authorization = statement.authorization();
+        if (authorization != null) {
+            Roles.resolve(authorization, session);
+        }
         Name written =
                 statement.name() == null
-                        ? Check.present(statement.authorization(), "a name or a role")
+                        ? Check.present(authorization, "a name or a role")
                         : statement.name();
         String name = written.text();
         DdlErrors.refuseReservedSchema(name);
@@ -68,7 +73,11 @@ public final class Namespaces {
             session.notice("42P06", message + ", skipping");
             return null;
         }
-        changes.put(new NamespaceDescriptor(meta.allocateIds(1), name));
+        long oid = session.newId();
+        changes.put(new NamespaceDescriptor(oid, name));
+        if (authorization != null) {
+            Ownership.change(oid, authorization, session);
+        }
         return name;
     }
 

@@ -38,7 +38,8 @@ record ObjectChanges(DdlSession session) {
         };
     }
 
-    void create(CreateObject statement, String namespace) {
+    void create(CreateObject statement) {
+        String namespace = ObjectNames.creationSchema(statement.name(), session);
         CatalogKind kind = CatalogKind.valueOf(statement.kind().name());
         refuseTemporary(kind, namespace);
         CatalogObject.InSchema object = define(statement, namespace);

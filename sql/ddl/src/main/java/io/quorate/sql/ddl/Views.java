@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
+import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -29,10 +30,10 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.parse.ast.build.Statements;
+import io.quorate.sql.parse.ast.kind.Persistence;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.collation.Derivation;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,14 +44,16 @@ import org.jspecify.annotations.Nullable;
 
 /// CREATE [OR REPLACE] VIEW and ALTER VIEW.
 final class Views {
-    private final ClusterMeta meta;
+    private Views() {}
 
-    Views(ClusterMeta meta) {
-        this.meta = meta;
-    }
-
-    /// @param place the schema where the view goes
-    void create(CreateView statement, String place, DdlSession session) {
+    static void create(CreateView statement, DdlSession session) {
+        if (statement.persistence() == Persistence.UNLOGGED) {
+            throw new QuorateException(
+                    ErrorCode.SYNTAX_ERROR,
+                    "views cannot be unlogged because they do not have storage");
+        }
+        String place =
+                ObjectNames.creationSchema(statement.name(), statement.persistence(), session);
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();
         String name = statement.name().last();
@@ -72,7 +75,7 @@ final class Views {
         }
         ViewDescriptor view =
                 new ViewDescriptor(
-                        before == null ? meta.allocateIds(1) : before.oid(),
+                        before == null ? session.newId() : before.oid(),
                         schemaName,
                         name,
                         columns,

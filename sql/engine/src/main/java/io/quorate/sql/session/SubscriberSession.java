@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.Subscription;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.Truncate;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.SchemaLoads;
@@ -249,12 +250,11 @@ public final class SubscriberSession implements AutoCloseable {
                     runAs(
                             triggerRole,
                             () ->
-                                    utilities
-                                            .ddl()
-                                            .truncateOnly(
-                                                    new ObjectStatement.Truncate(
-                                                            tables, restartsIdentity, false, 0),
-                                                    ddl));
+                                    Truncate.run(
+                                            new ObjectStatement.Truncate(
+                                                    tables, restartsIdentity, false, 0),
+                                            false,
+                                            ddl));
                     ForeignKeys.requireNoOrphans(
                             targets.stream()
                                     .map(target -> target.in(ddl.changes().known()))

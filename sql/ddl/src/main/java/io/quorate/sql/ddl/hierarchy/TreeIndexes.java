@@ -38,7 +38,7 @@ public final class TreeIndexes {
         this.parts = new InheritedParts(indexes, session);
     }
 
-    /// As [io.quorate.sql.ddl.DdlExecutor#createIndex]. A concurrent build goes on with [#copyTo].
+    /// As [io.quorate.sql.ddl.IndexStatements#create]. A concurrent build goes on with [#copyTo].
     public @Nullable Target create(
             TableStatement.CreateIndex statement, TableDescriptor table, boolean isOnline) {
         boolean isSkipped =

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.resolve;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.parse.ast.QualifiedName;
 
 /// Errors that several kinds of DDL statements raise.
 public final class DdlErrors {
@@ -40,5 +41,11 @@ public final class DdlErrors {
                         ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
                         "cannot complete detaching partition \"" + partition + "\"")
                 .withDetail("There's no pending concurrent detach.");
+    }
+
+    public static QuorateException noRelation(QualifiedName name) {
+        return new QuorateException(
+                ErrorCode.UNDEFINED_TABLE,
+                "relation \"" + String.join(".", name.parts()) + "\" does not exist");
     }
 }

@@ -4,7 +4,9 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.listing.DefaultNames;
+import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.kind.Persistence;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -58,5 +60,47 @@ public final class ObjectNames {
                     ErrorCode.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
         }
         return name;
+    }
+
+    /// Returns the schema for a new relation, which may be the session's temporary one.
+    public static String creationSchema(
+            QualifiedName name, Persistence persistence, DdlSession session) {
+        String written = schemaOf(name);
+        boolean isTemporary = persistence == Persistence.TEMPORARY;
+        if (isTemporary && written != null && !written.equals(Schema.TEMPORARY)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TABLE_DEFINITION,
+                    "cannot create temporary relation in non-temporary schema");
+        }
+        return isTemporary || Schema.TEMPORARY.equals(written)
+                ? session.changes().temporary().namespace()
+                : creationSchema(name, session);
+    }
+
+    /// Returns the schema for a new object that cannot be temporary.
+    public static String creationSchema(QualifiedName name, DdlSession session) {
+        String written = schemaOf(name);
+        String schema = written == null ? session.creationSchema() : written;
+        if (schema.equals(Schema.PG_CATALOG) || schema.equals("information_schema")) {
+            throw new QuorateException(
+                    ErrorCode.INSUFFICIENT_PRIVILEGE, "permission denied for schema " + schema);
+        }
+        DdlErrors.requireSchema(schema, session.changes().known(), name.position());
+        return schema;
+    }
+
+    /// Checks that a new relation can take a name. Returns false, after a notice, if the name is
+    /// taken and the statement has IF NOT EXISTS.
+    public static boolean isFree(
+            String inSchema, String name, boolean ifNotExists, DdlSession session) {
+        if (!session.changes().known().isTaken(inSchema, name)) {
+            return true;
+        }
+        String message = "relation \"" + name + "\" already exists";
+        if (!ifNotExists) {
+            throw new QuorateException(ErrorCode.DUPLICATE_TABLE, message);
+        }
+        session.notice("42P07", message + ", skipping");
+        return false;
     }
 }

@@ -47,6 +47,14 @@ public final class Relations {
         };
     }
 
+    public static TableDescriptor requireTable(QualifiedName name, DdlSession session) {
+        TableDescriptor table = findTable(name, session);
+        if (table == null) {
+            throw DdlErrors.noRelation(name);
+        }
+        return table;
+    }
+
     /// The tables that foreign keys in a statement refer to, those that are there, with their partitions.
     public static List<TableDescriptor> referencedTables(Node statement, DdlSession session) {
         List<TableDescriptor> tables = new ArrayList<>();

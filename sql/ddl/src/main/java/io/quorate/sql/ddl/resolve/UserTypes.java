@@ -19,7 +19,6 @@ import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,15 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class UserTypes {
     private static final int LABEL_BYTES_MAX = 63;
 
-    private final ClusterMeta meta;
+    private UserTypes() {}
 
-    public UserTypes(ClusterMeta meta) {
-        this.meta = meta;
-    }
-
-    /// @param schemaName where the type goes
-    public void createEnum(
-            ObjectStatement.CreateEnum statement, String schemaName, DdlSession session) {
+    public static void createEnum(ObjectStatement.CreateEnum statement, DdlSession session) {
+        String schemaName = ObjectNames.creationSchema(statement.name(), session);
         SchemaTransaction changes = session.changes();
         String name = free(statement.name(), schemaName, changes.known());
         Set<String> texts = new TreeSet<>();
@@ -51,14 +45,15 @@ public final class UserTypes {
                         "duplicate key value violates unique constraint"
                                 + " \"pg_enum_typid_label_index\"");
             }
-            labels.add(new Label(meta.allocateIds(1), (labels.size() + 1) * Label.STEP, text));
+            labels.add(new Label(session.newId(), (labels.size() + 1) * Label.STEP, text));
         }
-        long arrayOid = meta.allocateIds(1);
-        changes.put(new EnumType(meta.allocateIds(1), arrayOid, schemaName, name, labels));
+        long arrayOid = session.newId();
+        changes.put(new EnumType(session.newId(), arrayOid, schemaName, name, labels));
     }
 
-    public void createComposite(
-            ObjectStatement.CreateComposite statement, String schemaName, DdlSession session) {
+    public static void createComposite(
+            ObjectStatement.CreateComposite statement, DdlSession session) {
+        String schemaName = ObjectNames.creationSchema(statement.name(), session);
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();
         String name = free(statement.name(), schemaName, schema);
@@ -86,8 +81,8 @@ public final class UserTypes {
         if (fields.isEmpty()) {
             throw DdlErrors.unsupported("a type without attributes", statement.position());
         }
-        long arrayOid = meta.allocateIds(1);
-        long oid = meta.allocateIds(1);
+        long arrayOid = session.newId();
+        long oid = session.newId();
         changes.put(
                 new TypeDescriptor.CompositeType(
                         oid,
@@ -96,7 +91,7 @@ public final class UserTypes {
                         name,
                         fields,
                         fields.size() + 1,
-                        meta.allocateIds(1),
+                        session.newId(),
                         domains,
                         collations));
     }
@@ -123,7 +118,7 @@ public final class UserTypes {
         }
     }
 
-    public void addValue(ObjectStatement.AddEnumValue statement, DdlSession session) {
+    public static void addValue(ObjectStatement.AddEnumValue statement, DdlSession session) {
         SchemaTransaction changes = session.changes();
         EnumType type = enumType(statement.type(), changes.known(), session);
         String text = statement.label();
@@ -139,7 +134,7 @@ public final class UserTypes {
             return;
         }
         List<Label> labels = new ArrayList<>(type.labels());
-        labels.add(new Label(meta.allocateIds(1), place(statement, type), text));
+        labels.add(new Label(session.newId(), place(statement, type), text));
         changes.put(type.withLabels(labels));
     }
 
@@ -201,7 +196,7 @@ public final class UserTypes {
         return label;
     }
 
-    public void renameValue(ObjectStatement.RenameEnumValue statement, DdlSession session) {
+    public static void renameValue(ObjectStatement.RenameEnumValue statement, DdlSession session) {
         SchemaTransaction changes = session.changes();
         EnumType type = enumType(statement.type(), changes.known(), session);
         checkLabel(statement.to());
@@ -245,8 +240,8 @@ public final class UserTypes {
     }
 
     /// @param schemaName where the domain goes
-    public void createDomain(
-            ObjectStatement.CreateDomain statement, String schemaName, DdlSession session) {
+    public static void createDomain(ObjectStatement.CreateDomain statement, DdlSession session) {
+        String schemaName = ObjectNames.creationSchema(statement.name(), session);
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();
         String name = free(statement.name(), schemaName, schema);
@@ -277,19 +272,17 @@ public final class UserTypes {
                     String sql = session.definitions().domainCheck(check.condition(), base);
                     checks.add(
                             new CheckDescriptor(
-                                    meta.allocateIds(1),
-                                    checkName(check.name(), name, checks),
-                                    sql));
+                                    session.newId(), checkName(check.name(), name, checks), sql));
                 }
                 default ->
                         throw DdlErrors.unsupported(
                                 "this constraint on a domain", constraint.position());
             }
         }
-        long arrayOid = meta.allocateIds(1);
+        long arrayOid = session.newId();
         changes.put(
                 new DomainType(
-                        meta.allocateIds(1),
+                        session.newId(),
                         arrayOid,
                         schemaName,
                         name,

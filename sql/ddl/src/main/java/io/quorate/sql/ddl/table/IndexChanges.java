@@ -48,7 +48,7 @@ public final class IndexChanges {
         this.meta = meta;
     }
 
-    /// As [io.quorate.sql.ddl.DdlExecutor#createIndex].
+    /// As [io.quorate.sql.ddl.IndexStatements#create].
     public @Nullable Target create(
             CreateIndex statement, TableDescriptor found, boolean isOnline, DdlSession session) {
         refuseUnsupported(statement, session);

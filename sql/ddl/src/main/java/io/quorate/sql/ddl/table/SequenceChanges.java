@@ -5,15 +5,17 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Constraint.SequenceOption;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.type.SqlType;
 import java.util.List;
 
-/// ALTER SEQUENCE, and what other statements change in sequences. All of it is transactional: a restart
+/// CREATE and ALTER SEQUENCE, and what other statements change in sequences. All of it is transactional: a restart
 /// gives the sequence a new counter, which other sessions use once the change is committed.
 public final class SequenceChanges {
 
@@ -22,6 +24,28 @@ public final class SequenceChanges {
     public SequenceChanges(DdlSession session) {
 
         this.session = session;
+    }
+
+    public void create(ObjectStatement.CreateSequence statement) {
+        String schemaName =
+                ObjectNames.creationSchema(statement.name(), statement.persistence(), session);
+        String name = statement.name().last();
+        if (!ObjectNames.isFree(schemaName, name, statement.ifNotExists(), session)) {
+            return;
+        }
+        SequenceDescriptor sequence =
+                SequenceBuilder.build(
+                                session.newId(),
+                                schemaName,
+                                name,
+                                SqlType.INT8,
+                                statement.options(),
+                                0,
+                                0)
+                        .withUnlogged(
+                                UnloggedRelations.ofNew(
+                                        statement.persistence(), schemaName, session));
+        session.changes().put(withOwner(sequence, statement.options()));
     }
 
     public void alter(ObjectStatement.AlterSequence statement) {
@@ -39,7 +63,7 @@ public final class SequenceChanges {
         } else if (statement.ifExists()) {
             session.notice("00000", "relation \"" + name.last() + "\" does not exist, skipping");
         } else {
-            throw noRelation(name);
+            throw DdlErrors.noRelation(name);
         }
     }
 
@@ -67,7 +91,8 @@ public final class SequenceChanges {
     }
 
     /// Applies OWNED BY, for CREATE and ALTER SEQUENCE.
-    public SequenceDescriptor withOwner(SequenceDescriptor sequence, List<SequenceOption> options) {
+    private SequenceDescriptor withOwner(
+            SequenceDescriptor sequence, List<SequenceOption> options) {
         for (SequenceOption option : options) {
             if (option instanceof SequenceOption.SequenceName) {
                 throw new QuorateException(
@@ -90,10 +115,7 @@ public final class SequenceChanges {
                     .withHint("Specify OWNED BY table.column or OWNED BY NONE.");
         }
         QualifiedName name = new QualifiedName(column.qualifier(), column.position());
-        TableDescriptor table = Relations.findTable(name, session);
-        if (table == null) {
-            throw noRelation(name);
-        }
+        TableDescriptor table = Relations.requireTable(name, session);
         if (!table.schema().equals(sequence.schema())) {
             throw new QuorateException(
                     ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -115,11 +137,5 @@ public final class SequenceChanges {
                                     + owner.name()
                                     + "\".");
         }
-    }
-
-    private static QuorateException noRelation(QualifiedName name) {
-        return new QuorateException(
-                ErrorCode.UNDEFINED_TABLE,
-                "relation \"" + String.join(".", name.parts()) + "\" does not exist");
     }
 }

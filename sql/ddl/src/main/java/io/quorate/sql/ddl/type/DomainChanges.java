@@ -20,19 +20,14 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.AlterDomain;
 import io.quorate.sql.parse.ast.ObjectStatement.DomainAction;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
 
 /// ALTER DOMAIN. What a domain newly asks for must be true of the columns that are of it.
 public final class DomainChanges {
-    private final ClusterMeta meta;
+    private DomainChanges() {}
 
-    public DomainChanges(ClusterMeta meta) {
-        this.meta = meta;
-    }
-
-    public void apply(AlterDomain alter, DdlSession session) {
+    public static void apply(AlterDomain alter, DdlSession session) {
         SchemaTransaction changes = session.changes();
         DomainType found = domain(alter.name(), changes.known(), session);
         changes.lock(DdlLock.ALTER, usersOf(found, changes.known()));
@@ -108,7 +103,7 @@ public final class DomainChanges {
         return usersOf(domain, schema);
     }
 
-    private DomainType withConstraint(
+    private static DomainType withConstraint(
             DomainType domain, Constraint constraint, DdlSession session) {
         if (!(constraint instanceof Constraint.Check check) || check.notEnforced()) {
             throw DdlErrors.unsupported("this constraint on a domain", constraint.position());
@@ -120,8 +115,7 @@ public final class DomainChanges {
         }
         List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
         checks.add(
-                new CheckDescriptor(meta.allocateIds(1), name, sql)
-                        .withValidated(!check.notValid()));
+                new CheckDescriptor(session.newId(), name, sql).withValidated(!check.notValid()));
         return domain.withChecks(checks);
     }
 

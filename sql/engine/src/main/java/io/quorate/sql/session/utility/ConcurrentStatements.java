@@ -6,6 +6,7 @@ import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.IndexStatements;
 import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
@@ -38,6 +39,7 @@ final class ConcurrentStatements {
     private final SessionLocks locks;
     private final SchemaManager schemas;
     private final DdlExecutor ddl;
+    private final IndexStatements steps;
     private final SchemaChange change;
     private final IntegrityStatements integrity;
 
@@ -45,11 +47,13 @@ final class ConcurrentStatements {
             SessionScope session,
             SchemaManager schemas,
             DdlExecutor ddl,
+            IndexStatements steps,
             SchemaChange change,
             IntegrityStatements integrity) {
         this.session = session;
         this.schemas = schemas;
         this.ddl = ddl;
+        this.steps = steps;
         this.change = change;
         this.integrity = integrity;
         block = session.transactions().block();
@@ -62,11 +66,7 @@ final class ConcurrentStatements {
         return switch (statement) {
             case TableStatement.CreateIndex create when create.concurrently() && standsAlone() -> {
                 Target built =
-                        indexes()
-                                .create(
-                                        authorized(
-                                                create,
-                                                () -> ddl.createIndex(create, true, change)));
+                        indexes().create(authorized(create, () -> steps.create(create, true)));
                 if (built != null && !create.only()) {
                     buildBelow(built);
                 }
@@ -131,7 +131,7 @@ final class ConcurrentStatements {
         } catch (QuorateException error) {
             try {
                 change.commitStep(() -> {
-                    ddl.dropIndex(top, change);
+                    steps.drop(top);
                     return top;
                 });
             } catch (QuorateException notDropped) {
@@ -150,7 +150,7 @@ final class ConcurrentStatements {
                 table != null && table.isPartitioned()
                         ? schema.childrenOf(table)
                         : List.<TableDescriptor>of()) {
-            Target copy = indexes().create(() -> ddl.copyIndex(partition.oid(), above, change));
+            Target copy = indexes().create(() -> steps.copyTo(partition.oid(), above));
             if (copy != null) {
                 buildOnPartitions(copy);
             }
@@ -171,7 +171,7 @@ final class ConcurrentStatements {
             warn("0A000", "for the index of a partitioned table");
             return null;
         }
-        indexes().drop(authorized(drop, () -> ddl.beginIndexDrop(drop, change)));
+        indexes().drop(authorized(drop, () -> steps.beginDrop(drop)));
         return "DROP INDEX";
     }
 

@@ -11,11 +11,12 @@ import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
-import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
+import io.quorate.sql.ddl.IndexStatements;
 import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.region.RegionListing;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.restore.Flashback;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
@@ -354,7 +355,11 @@ public final class StatementDispatcher implements ClientStatements {
             case UtilityStatement.Prepare prepare -> {
                 List<@Nullable SqlType> types = new ArrayList<>();
                 SchemaChange ddl = schemaChange(context);
-                prepare.parameterTypes().forEach(type -> types.add(DdlExecutor.typeOf(type, ddl)));
+                prepare.parameterTypes()
+                        .forEach(type ->
+                                types.add(
+                                        TypeResolver.resolve(
+                                                type, ddl.changes().known(), ddl.searchPath())));
                 yield done(
                         prepared.prepare(
                                 prepare,
@@ -517,7 +522,12 @@ public final class StatementDispatcher implements ClientStatements {
 
     private ConcurrentStatements concurrent(SchemaChange ddl) {
         return new ConcurrentStatements(
-                session, services.schemas(), services.ddl(), ddl, integrity(ddl));
+                session,
+                services.schemas(),
+                services.ddl(),
+                new IndexStatements(services.meta(), ddl),
+                ddl,
+                integrity(ddl));
     }
 
     private static UtilityResult done(String tag) {
