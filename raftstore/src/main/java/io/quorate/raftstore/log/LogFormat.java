@@ -10,7 +10,7 @@ final class LogFormat {
     static final String DIRECTORY = "raft";
     static final String SUFFIX = ".log";
 
-    /// 2: snapshot and destroy items. 3: salted records, index and quarantine items. 4: recent items.
+    /// No release wrote an older version.
     static final int VERSION = 4;
 
     /// `QRAFTLOG`.
@@ -19,10 +19,7 @@ final class LogFormat {
     /// Records begin here: a write to the first of them cannot damage the header's sector.
     static final int SEGMENT_HEADER_BYTES = 4096;
 
-    /// Up to version 2; from then on salt and size follow.
-    private static final int SEGMENT_HEADER_UNSALTED_BYTES = 8 + 1 + 8 + 4 + 8 + 8;
-
-    private static final int SEGMENT_HEADER_USED_BYTES = SEGMENT_HEADER_UNSALTED_BYTES + 8 + 4;
+    private static final int SEGMENT_HEADER_USED_BYTES = 8 + 1 + 8 + 4 + 8 + 8 + 8 + 4;
 
     /// `QREC`.
     static final int RECORD_MAGIC = 0x51524543;
@@ -104,21 +101,17 @@ final class LogFormat {
         if (in.limit() < SEGMENT_HEADER_BYTES || in.getLong(0) != SEGMENT_MAGIC) {
             return null;
         }
-        int version = in.get(8) & 0xff;
-        boolean salted = version >= 3;
-        int used = salted ? SEGMENT_HEADER_USED_BYTES : SEGMENT_HEADER_UNSALTED_BYTES;
-        if (in.getInt(used) != checksum(in, 0, used)) {
+        if (in.getInt(SEGMENT_HEADER_USED_BYTES) != checksum(in, 0, SEGMENT_HEADER_USED_BYTES)) {
             return null;
         }
-        long sequence = in.getLong(21);
         return new SegmentHeader(
-                version,
+                in.get(8) & 0xff,
                 in.getLong(9),
                 in.getInt(17),
-                sequence,
+                in.getLong(21),
                 in.getLong(29),
-                salted ? in.getLong(37) : sequence,
-                salted ? in.getInt(45) : 0);
+                in.getLong(37),
+                in.getInt(45));
     }
 
     static void encode(RecordHeader header, ByteBuffer out, int at) {

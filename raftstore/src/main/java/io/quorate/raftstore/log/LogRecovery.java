@@ -52,7 +52,7 @@ final class LogRecovery {
     }
 
     /// What was found. `segments` is empty on a new store; the last of them is to be written on, unless
-    /// it is of an older version. `contents` is of that one, `contentsBefore` of the one before it.
+    /// it is closed. `contents` is of that one, `contentsBefore` of the one before it.
     record Recovered(
             List<Segment> segments,
             TreeMap<GroupId, GroupLog> groups,
@@ -111,9 +111,6 @@ final class LogRecovery {
                 files.add(open(LogFormat.sequence(name)));
             }
         }
-        if (isLastUnfinished(files)) {
-            dropUnfinished(files.removeLast());
-        }
         return files;
     }
 
@@ -124,36 +121,18 @@ final class LogRecovery {
         if (header == null) {
             header =
                     scanner.headerFromFirstRecord(config.clusterId(), env.node().value(), sequence);
-        }
-        if (header != null) {
+        } else {
             checkIdentity(header, sequence);
         }
         return new Found(sequence, file, scanner, header);
     }
 
-    /// Whether the making of the last file was cut short, as it could be up to version 2: nothing was
-    /// ever written behind its header.
-    private static boolean isLastUnfinished(List<Found> files) throws IOException {
-        if (files.size() < 2 || files.getLast().header() != null) {
-            return false;
-        }
-        SegmentHeader before = files.get(files.size() - 2).header();
-        return before != null && before.version() < 3 && files.getLast().scanner().isClearBehind();
-    }
-
-    private void dropUnfinished(Found last) throws IOException {
-        log.info("dropped an unfinished log segment={}", last.sequence());
-        last.file().close();
-        disk.delete(LogFormat.path(last.sequence()));
-        disk.syncDirectory(LogFormat.DIRECTORY);
-    }
-
     private void checkIdentity(SegmentHeader header, long sequence) {
         String path = LogFormat.path(sequence);
-        if (header.version() > LogFormat.VERSION) {
+        if (header.version() != LogFormat.VERSION) {
             throw new QuorateException(
                             ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "log segment %s has format version %d, this release reads up to %d"
+                            "log segment %s has format version %d, this release reads version %d"
                                     .formatted(path, header.version(), LogFormat.VERSION))
                     .withHint("Start the release that wrote it, or a newer one.");
         }

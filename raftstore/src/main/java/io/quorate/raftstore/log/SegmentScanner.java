@@ -131,20 +131,6 @@ final class SegmentScanner {
         return found;
     }
 
-    /// Whether nothing but zeros lies behind the position.
-    boolean isClearBehind() throws IOException {
-        for (int at = position; at < size; ) {
-            show(at, 1);
-            for (int i = at - windowStart; i < window.limit(); i++) {
-                if (window.get(i) != 0) {
-                    return false;
-                }
-            }
-            at = windowStart + window.limit();
-        }
-        return true;
-    }
-
     private @Nullable RecordHeader headerAt(int at) throws IOException {
         if (!show(at, LogFormat.RECORD_HEADER_BYTES)) {
             return null;

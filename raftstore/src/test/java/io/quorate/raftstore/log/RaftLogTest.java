@@ -9,7 +9,6 @@ import static io.quorate.raftstore.log.LogWorld.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.internal.recovery.StoredLog;
@@ -182,40 +181,6 @@ class RaftLogTest {
                                     .contains("format version " + (LogFormat.VERSION + 1));
                             assertThat(e.hint()).contains("Start the release that wrote it");
                         });
-    }
-
-    /// Version 2 had no salt: its records carry the segment's sequence.
-    @Test
-    void aLogOfTheVersionBeforeIsReadAndNotAddedTo() throws IOException {
-        RaftLog log = world.open(disk);
-        GroupLog two = group(log, G2);
-        append(log, two, entry(1, 1, "a"));
-        append(log, two, entry(2, 1, "b"));
-        log.close();
-        String path = LogFormat.path(1);
-        ByteBuffer bytes = ByteBuffer.wrap(disk.content(path));
-        bytes.put(8, (byte) 2).putInt(37, LogFormat.checksum(bytes, 0, 37));
-        int at = LogFormat.SEGMENT_HEADER_BYTES;
-        for (int record = 0; record < 2; record++) {
-            LogFormat.RecordHeader header =
-                    Check.present(LogFormat.decodeRecordHeader(bytes, at), "a record");
-            int payload = header.payloadBytes();
-            LogFormat.encode(
-                    new LogFormat.RecordHeader(payload, header.lsn(), header.durableLsn(), 1),
-                    bytes,
-                    at);
-            int length = LogFormat.RECORD_HEADER_BYTES + payload;
-            bytes.putInt(at + length, LogFormat.checksum(bytes, at, length));
-            at = LogFormat.align(at + header.totalBytes());
-        }
-        disk.plant(path, bytes.array());
-        RaftLog again = world.open(disk);
-        GroupLog same = group(again, G2);
-        append(again, same, entry(3, 1, "c"));
-        again.close();
-        assertThat(disk.content(path)).isEqualTo(bytes.array());
-        assertThat(contents(group(world.open(disk), G2)))
-                .containsExactly("1/1 a", "2/1 b", "3/1 c");
     }
 
     @Test

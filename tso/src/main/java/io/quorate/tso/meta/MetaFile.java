@@ -17,8 +17,10 @@ final class MetaFile {
     /// "QTSO".
     private static final int MAGIC = 0x5154_534f;
 
-    /// One more than the state's layout, since version 2 added the members of the group.
+    /// A file's version is one more than the layout of its state.
     private static final int VERSION = MetaState.NEWEST_LAYOUT + 1;
+
+    private static final int OLDEST_VERSION = 2;
 
     private final WholeFile file;
 
@@ -68,16 +70,16 @@ final class MetaFile {
             throw new CorruptBytes("the file is no state of the oracle");
         }
         int version = in.getByte();
-        if (version > VERSION) {
+        if (version < OLDEST_VERSION || version > VERSION) {
             throw new QuorateException(
                             ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "the oracle's state has format version %d, this release reads up to %d"
-                                    .formatted(version, VERSION))
+                            "the oracle's state has format version %d, this release reads %d to %d"
+                                    .formatted(version, OLDEST_VERSION, VERSION))
                     .withHint("Start the release that wrote it, or a newer one.");
         }
         long index = in.getLong();
         long term = in.getLong();
-        Membership members = version >= 2 && in.getBoolean() ? Membership.CODEC.read(in) : null;
+        Membership members = in.getBoolean() ? Membership.CODEC.read(in) : null;
         Saved saved = new Saved(index, term, members, MetaState.read(in, version - 1));
         in.expectEnd();
         return saved;

@@ -317,15 +317,12 @@ public final class RegionRecords {
     private static Applied decodeApplied(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
-        if (version > APPLIED_VERSION) {
+        if (version != APPLIED_VERSION) {
             throw new CorruptBytes("applied mark of version " + version);
         }
-        long index = in.getLong();
-        long term = in.getLong();
         Applied applied =
-                version == VERSION
-                        ? new Applied(index, term, 0, Timestamp.ZERO)
-                        : new Applied(index, term, in.getVarLong(), new Timestamp(in.getLong()));
+                new Applied(
+                        in.getLong(), in.getLong(), in.getVarLong(), new Timestamp(in.getLong()));
         in.expectEnd();
         return applied;
     }

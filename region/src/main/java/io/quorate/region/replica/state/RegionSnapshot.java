@@ -53,25 +53,21 @@ public final class RegionSnapshot implements SnapshotSource {
             return out.toSlice();
         }
 
-        /// Reads those of version 1, without a retention, and of version 2, without a merge state, too.
+        /// Decodes a label. Version 2 has no merge state.
         public static Label decode(ByteSlice bytes) {
             ByteReader in = new ByteReader(bytes);
             int version = in.getByte();
-            if (version > VERSION) {
+            if (version < 2 || version > VERSION) {
                 throw new CorruptBytes("label of a region's snapshot of version " + version);
             }
             RegionDescriptor region = RegionCodecs.DESCRIPTOR.read(in);
             Label label =
-                    version == 1
-                            ? new Label(region, Retention.ALL, 0, Timestamp.ZERO, MergeState.MANUAL)
-                            : new Label(
-                                    region,
-                                    new Retention(
-                                            new Timestamp(in.getLong()),
-                                            new Timestamp(in.getLong())),
-                                    in.getVarLong(),
-                                    new Timestamp(in.getLong()),
-                                    version == 2 ? MergeState.MANUAL : MergeState.read(in));
+                    new Label(
+                            region,
+                            new Retention(new Timestamp(in.getLong()), new Timestamp(in.getLong())),
+                            in.getVarLong(),
+                            new Timestamp(in.getLong()),
+                            version == 2 ? MergeState.MANUAL : MergeState.read(in));
             in.expectEnd();
             return label;
         }

@@ -11,15 +11,12 @@ import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.ViewDescriptor.CheckOption;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
-import io.quorate.sql.catalog.part.ColumnDescriptor.Generation;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.CommentTarget;
-import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
@@ -43,44 +40,27 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Descriptors as bytes, in the newest version; all versions are read.
+/// Encodes and decodes descriptors. It reads every version that a release wrote, and writes a version
+/// that needs cluster version 8 only for an object that has its parts.
 public final class DescriptorCodec {
+    /// The oldest version that a release wrote.
+    private static final int OLDEST_VERSION = 11;
+
+    /// The version of the objects whose layout has not changed since.
     static final int VERSION = 14;
 
-    /// Of a table with an [Inheritance]. All else is written in [#VERSION], which cluster version 2 reads.
+    // Each version adds one part to a table or view, and has the parts of the versions before.
     private static final int WITH_INHERITANCE = 15;
-
-    /// Of a view or table with triggers. Such a table has an inheritance too, if only an empty one.
     private static final int WITH_TRIGGERS = 16;
-
-    /// Of a table with [RowSecurity]. It has the parts of the versions before, if only empty ones.
     private static final int WITH_ROW_SECURITY = 17;
-
-    /// Of a table with a [TablePlacement], from cluster version 4 on. It too has the parts of the versions before.
     private static final int WITH_PLACEMENT = 18;
-
-    /// Of a table with disabled foreign keys, from cluster version 4 on.
     private static final int WITH_DISABLED_KEYS = 19;
-
-    /// Of a table whose rows were changed together with its definition, from cluster version 5 on.
     private static final int WITH_CHANGED_ROWS = 20;
-
-    /// Of a table with [TableDescriptor#modifiersChecked], from cluster version 5 on.
     private static final int WITH_CHECKED_MODIFIERS = 21;
-
-    /// Of a reference table, from cluster version 5 on.
     private static final int WITH_REFERENCE = 22;
-
-    /// Of a table with named NOT NULL constraints, from cluster version 5 on.
     private static final int WITH_NOT_NULLS = 23;
-
-    /// Of a table with [ComputedData], from cluster version 6 on.
     private static final int WITH_COMPUTED_DATA = 24;
-
-    /// Of a table with [TablePlacement#replicaZones], from cluster version 6 on.
     private static final int WITH_REPLICA_ZONES = 25;
-
-    /// Of a table with [TableDescriptor#hints], from cluster version 7 on.
     private static final int WITH_HINTS = 26;
 
     /// Of an unlogged table or sequence, from cluster version 8 on.
@@ -101,27 +81,6 @@ public final class DescriptorCodec {
 
     /// From this version on expressions and queries are bound SQL.
     static final int BOUND_SINCE = 12;
-
-    /// From this version on columns may be of domains.
-    private static final int DOMAINS_SINCE = 3;
-
-    /// From this version on columns may be generated and indexes partial.
-    private static final int GENERATED_SINCE = 4;
-
-    /// From this version on indexes say where their keys are; before, tables counted the places.
-    private static final int STORAGE_SINCE = 5;
-
-    /// From this version on tables may be materialised views.
-    private static final int QUERIES_SINCE = 6;
-
-    /// From this version on constraints may be deferrable.
-    private static final int DEFERRALS_SINCE = 7;
-
-    /// From this version on columns tell their dimensions.
-    private static final int DIMENSIONS_SINCE = 8;
-
-    /// From this version on views say what changes they take.
-    private static final int UPDATABLE_SINCE = 8;
 
     private static final int VIEW_SECURITY_SINCE = 14;
 
@@ -146,17 +105,6 @@ public final class DescriptorCodec {
     /// Replaces the modifier of a system relation's row type, which is written like a user's type despite its oid.
     private static final int SYSTEM_ROW_TYPE = -2;
 
-    /// From this version on tables have foreign keys.
-    private static final int FOREIGN_KEYS_SINCE = 2;
-
-    private static final int STATISTICS_SINCE = 9;
-
-    /// From this version on indexes tell which columns they include.
-    private static final int INCLUDED_SINCE = 10;
-
-    /// From this version on tables may be parted.
-    private static final int PARTITIONS_SINCE = 11;
-
     private static final Codec<ComputedData> COMPUTED_DATA = Codecs.of(ComputedData.class);
 
     /// A comment with what it is about.
@@ -179,8 +127,7 @@ public final class DescriptorCodec {
 
     public static ByteSlice write(TableDescriptor table) {
         ByteWriter out = new ByteWriter(256);
-        int version = versionOf(table);
-        out.putByte(version);
+        out.putByte(table.isUnlogged() ? WITH_UNLOGGED : WITH_HINTS);
         out.putVarLong(table.oid());
         out.putString(table.schema());
         out.putString(table.name());
@@ -193,9 +140,7 @@ public final class DescriptorCodec {
         out.putVarInt(table.nextColumnId());
         out.putVarLong(table.blockedIn());
         writeList(table.foreignKeys(), out, DescriptorCodec::writeForeignKey);
-        if (version >= WITH_TRIGGERS) {
-            PartCodecs.TRIGGERS.write(table.triggers(), out);
-        }
+        PartCodecs.TRIGGERS.write(table.triggers(), out);
         MaterializedQuery query = table.query();
         out.putBoolean(query != null);
         if (query != null) {
@@ -209,87 +154,20 @@ public final class DescriptorCodec {
         }
         PartitionCodec.write(table.partitioning(), out);
         out.putVarInt(table.replicas());
-        if (version >= WITH_INHERITANCE) {
-            PartitionCodec.INHERITANCE.write(table.inheritance(), out);
-        }
-        if (version >= WITH_ROW_SECURITY) {
-            PartCodecs.ROW_SECURITY.write(table.rowSecurity(), out);
-        }
-        if (version >= WITH_PLACEMENT) {
-            placementCodec(version).write(table.placement(), out);
-        }
-        if (version >= WITH_DISABLED_KEYS) {
-            writeList(table.disabledForeignKeys(), out, (oid, to) -> to.putVarLong(oid));
-        }
-        if (version >= WITH_CHANGED_ROWS) {
-            out.putVarInt(table.rowsChangedIn());
-        }
-        if (version >= WITH_CHECKED_MODIFIERS) {
-            out.putBoolean(table.modifiersChecked());
-        }
-        if (version >= WITH_REFERENCE) {
-            out.putBoolean(table.isReference());
-        }
-        if (version >= WITH_NOT_NULLS) {
-            PartCodecs.NOT_NULLS.write(table.notNulls(), out);
-        }
-        if (version >= WITH_COMPUTED_DATA) {
-            COMPUTED_DATA.write(table.computed(), out);
-        }
-        if (version >= WITH_HINTS) {
-            writeList(table.hints(), out, (hint, to) -> to.putString(hint));
-        }
-        if (version >= WITH_UNLOGGED) {
-            out.putBoolean(table.isUnlogged());
+        PartitionCodec.INHERITANCE.write(table.inheritance(), out);
+        PartCodecs.ROW_SECURITY.write(table.rowSecurity(), out);
+        PartCodecs.PLACEMENT.write(table.placement(), out);
+        writeList(table.disabledForeignKeys(), out, (oid, to) -> to.putVarLong(oid));
+        out.putVarInt(table.rowsChangedIn());
+        out.putBoolean(table.modifiersChecked());
+        out.putBoolean(table.isReference());
+        PartCodecs.NOT_NULLS.write(table.notNulls(), out);
+        COMPUTED_DATA.write(table.computed(), out);
+        writeList(table.hints(), out, (hint, to) -> to.putString(hint));
+        if (table.isUnlogged()) {
+            out.putBoolean(true);
         }
         return out.toSlice();
-    }
-
-    private static Codec<TablePlacement> placementCodec(int version) {
-        return version >= WITH_REPLICA_ZONES
-                ? PartCodecs.PLACEMENT
-                : PartCodecs.PLACEMENT_WITHOUT_REPLICA_ZONES;
-    }
-
-    /// The oldest version that has all parts of the table.
-    private static int versionOf(TableDescriptor table) {
-        if (table.isUnlogged()) {
-            return WITH_UNLOGGED;
-        }
-        if (!table.hints().isEmpty()) {
-            return WITH_HINTS;
-        }
-        if (table.placement().replicaZones() != null) {
-            return WITH_REPLICA_ZONES;
-        }
-        if (!table.computed().equals(ComputedData.UNKNOWN)) {
-            return WITH_COMPUTED_DATA;
-        }
-        if (!table.notNulls().isEmpty()) {
-            return WITH_NOT_NULLS;
-        }
-        if (table.isReference()) {
-            return WITH_REFERENCE;
-        }
-        if (table.modifiersChecked()) {
-            return WITH_CHECKED_MODIFIERS;
-        }
-        if (table.rowsChangedIn() != 0) {
-            return WITH_CHANGED_ROWS;
-        }
-        if (!table.disabledForeignKeys().isEmpty()) {
-            return WITH_DISABLED_KEYS;
-        }
-        if (!table.placement().equals(TablePlacement.NONE)) {
-            return WITH_PLACEMENT;
-        }
-        if (!table.rowSecurity().equals(RowSecurity.NONE)) {
-            return WITH_ROW_SECURITY;
-        }
-        if (!table.triggers().isEmpty()) {
-            return WITH_TRIGGERS;
-        }
-        return table.inheritance().equals(Inheritance.NONE) ? VERSION : WITH_INHERITANCE;
     }
 
     public static TableDescriptor readTable(ByteSlice bytes) {
@@ -308,25 +186,17 @@ public final class DescriptorCodec {
                 columns.stream()
                         .mapToInt(column -> column.id() + 1)
                         .reduce(in.getVarInt(), Math::max);
-        if (version < STORAGE_SINCE) {
-            in.getVarInt();
-        }
         long blockedIn = version >= ONLINE_SINCE ? in.getVarLong() : in.getBoolean() ? 1 : 0;
         List<ForeignKeyDescriptor> foreignKeys =
-                version >= FOREIGN_KEYS_SINCE
-                        ? readList(in, each -> readForeignKey(each, version))
-                        : List.of();
+                readList(in, each -> readForeignKey(each, version));
         List<TriggerDescriptor> triggers =
                 version >= WITH_TRIGGERS ? PartCodecs.TRIGGERS.read(in) : List.of();
         MaterializedQuery query =
-                version >= QUERIES_SINCE && in.getBoolean()
+                in.getBoolean()
                         ? new MaterializedQuery(readQuery(in, version), in.getBoolean())
                         : null;
-        TableStatistics statistics =
-                version >= STATISTICS_SINCE && in.getBoolean()
-                        ? StatisticsCodec.read(columns, in)
-                        : null;
-        Partitioning parts = version >= PARTITIONS_SINCE ? PartitionCodec.read(in, version) : null;
+        TableStatistics statistics = in.getBoolean() ? StatisticsCodec.read(columns, in) : null;
+        Partitioning parts = PartitionCodec.read(in, version);
         return new TableDescriptor(
                 oid,
                 schema,
@@ -349,7 +219,7 @@ public final class DescriptorCodec {
                         ? PartitionCodec.INHERITANCE.read(in)
                         : Inheritance.NONE,
                 version >= WITH_ROW_SECURITY ? PartCodecs.ROW_SECURITY.read(in) : RowSecurity.NONE,
-                version >= WITH_PLACEMENT ? placementCodec(version).read(in) : TablePlacement.NONE,
+                readPlacement(in, version),
                 version >= WITH_DISABLED_KEYS ? readList(in, ByteReader::getVarLong) : List.of(),
                 version >= WITH_CHANGED_ROWS ? in.getVarInt() : 0,
                 version >= WITH_CHECKED_MODIFIERS && in.getBoolean(),
@@ -358,6 +228,15 @@ public final class DescriptorCodec {
                 version >= WITH_COMPUTED_DATA ? COMPUTED_DATA.read(in) : ComputedData.UNKNOWN,
                 version >= WITH_HINTS ? readList(in, ByteReader::getString) : List.of(),
                 version >= WITH_UNLOGGED && in.getBoolean());
+    }
+
+    private static TablePlacement readPlacement(ByteReader in, int version) {
+        if (version >= WITH_REPLICA_ZONES) {
+            return PartCodecs.PLACEMENT.read(in);
+        }
+        return version >= WITH_PLACEMENT
+                ? PartCodecs.PLACEMENT_WITHOUT_REPLICA_ZONES.read(in)
+                : TablePlacement.NONE;
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -401,8 +280,8 @@ public final class DescriptorCodec {
                 in.getString(),
                 readList(in, each -> readViewColumn(each, version)),
                 readQuery(in, version),
-                version < UPDATABLE_SINCE ? CheckOption.NONE : PartCodecs.CHECK_OPTION.read(in),
-                version >= UPDATABLE_SINCE && in.getBoolean(),
+                PartCodecs.CHECK_OPTION.read(in),
+                in.getBoolean(),
                 version >= VIEW_SECURITY_SINCE && in.getBoolean(),
                 version >= VIEW_SECURITY_SINCE && in.getBoolean(),
                 version >= WITH_TRIGGERS ? PartCodecs.TRIGGERS.read(in) : List.of());
@@ -411,9 +290,6 @@ public final class DescriptorCodec {
     private static ViewColumn readViewColumn(ByteReader in, int version) {
         String name = in.getString();
         SqlType type = readType(in);
-        if (version < UPDATABLE_SINCE) {
-            return new ViewColumn(name, type, false);
-        }
         CollationCodec.Flagged updatable = CollationCodec.readFlagged(in);
         return new ViewColumn(
                 name,
@@ -499,12 +375,10 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_VIEW_DOMAINS) {
+        if (version < OLDEST_VERSION || version > WITH_VIEW_DOMAINS) {
             throw new CorruptBytes(
-                    "a descriptor of version "
-                            + version
-                            + ", this release reads 1 to "
-                            + WITH_VIEW_DOMAINS);
+                    "a descriptor of version %d, this release reads %d to %d"
+                            .formatted(version, OLDEST_VERSION, WITH_VIEW_DOMAINS));
         }
         return version;
     }
@@ -540,9 +414,6 @@ public final class DescriptorCodec {
         ByteSlice defaultSql = readOptional(in);
         Identity identity = PartCodecs.IDENTITY.read(in);
         ByteSlice missing = readOptional(in);
-        long domain = version < DOMAINS_SINCE ? 0 : in.getVarLong();
-        Generation generation =
-                version < GENERATED_SINCE ? Generation.NONE : PartCodecs.GENERATION.read(in);
         return new ColumnDescriptor(
                 id,
                 name,
@@ -551,9 +422,9 @@ public final class DescriptorCodec {
                 defaultSql == null ? null : expression(defaultSql.toUtf8(), version),
                 identity,
                 missing,
-                domain,
-                generation,
-                version >= DIMENSIONS_SINCE ? in.getVarInt() : type.isArray() ? 1 : 0,
+                in.getVarLong(),
+                PartCodecs.GENERATION.read(in),
+                in.getVarInt(),
                 notNull.collation());
     }
 
@@ -596,8 +467,8 @@ public final class DescriptorCodec {
         boolean primary = in.getBoolean();
         List<Integer> columnIds = readList(in, ByteReader::getVarInt);
         ByteSlice constraint = readOptional(in);
-        int predicateId = version < GENERATED_SINCE ? 0 : in.getVarInt();
-        long storage = version < STORAGE_SINCE ? 0 : in.getVarLong();
+        int predicateId = in.getVarInt();
+        long storage = in.getVarLong();
         return new IndexDescriptor(
                 oid,
                 storage,
@@ -608,8 +479,8 @@ public final class DescriptorCodec {
                 columnIds,
                 constraint == null ? null : constraint.toUtf8(),
                 predicateId,
-                readDeferral(in, version),
-                version < INCLUDED_SINCE ? List.of() : readList(in, ByteReader::getVarInt),
+                PartCodecs.DEFERRAL.read(in),
+                readList(in, ByteReader::getVarInt),
                 readOrders(in, version, columnIds.size()),
                 readState(in, version),
                 (flags & NULLS_NOT_DISTINCT) != 0,
@@ -678,10 +549,6 @@ public final class DescriptorCodec {
         return version < ONLINE_SINCE ? Validity.VALID : PartCodecs.VALIDITY.read(in);
     }
 
-    private static Deferral readDeferral(ByteReader in, int version) {
-        return version < DEFERRALS_SINCE ? Deferral.NOT_DEFERRABLE : PartCodecs.DEFERRAL.read(in);
-    }
-
     private static ForeignKeyDescriptor readForeignKey(ByteReader in, int version) {
         return new ForeignKeyDescriptor(
                 in.getVarLong(),
@@ -694,7 +561,7 @@ public final class DescriptorCodec {
                 readAction(in),
                 readAction(in),
                 readList(in, ByteReader::getVarInt),
-                readDeferral(in, version),
+                PartCodecs.DEFERRAL.read(in),
                 readValidity(in, version));
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -30,6 +29,8 @@ import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What was stored is what is read, by this release and from the one before.
 final class DescriptorCodecTest {
@@ -84,54 +85,6 @@ final class DescriptorCodecTest {
                             .withBlockedIn(300);
             assertThat(DescriptorCodec.readTable(DescriptorCodec.write(table))).isEqualTo(table);
         }
-    }
-
-    @Test
-    void tablesOfVersionOneHaveNoForeignKeys() {
-        ByteWriter first = new ByteWriter(128);
-        first.putByte(1);
-        first.putVarLong(20_000);
-        first.putString("public");
-        first.putString("t");
-        first.putVarInt(3);
-        first.putVarInt(1);
-        putColumn(first);
-        putPrimaryIndex(first);
-        first.putVarInt(0);
-        first.putVarInt(1);
-        first.putVarLong(20_002);
-        first.putString("t_a_check");
-        first.putString("(a > 0)");
-        first.putVarInt(2);
-        first.putVarInt(2);
-        first.putBoolean(true);
-        assertThat(DescriptorCodec.readTable(first.toSlice())).isEqualTo(table(List.of()));
-    }
-
-    /// As before version 3.
-    private static void putColumn(ByteWriter out) {
-        out.putVarInt(1);
-        out.putString("a");
-        out.putInt(SqlType.INT4.oid());
-        out.putInt(-1);
-        out.putBoolean(true);
-        out.putBoolean(true);
-        out.putBytes(ByteSlice.utf8("5"));
-        out.putByte(0);
-        out.putBoolean(false);
-    }
-
-    /// As before version 4.
-    private static void putPrimaryIndex(ByteWriter out) {
-        out.putVarLong(20_001);
-        out.putVarInt(1);
-        out.putString("t_pkey");
-        out.putBoolean(true);
-        out.putBoolean(true);
-        out.putVarInt(1);
-        out.putVarInt(1);
-        out.putBoolean(true);
-        out.putBytes(ByteSlice.utf8("t_pkey"));
     }
 
     @Test
@@ -255,9 +208,11 @@ final class DescriptorCodecTest {
         assertThat(DescriptorCodec.readTable(DescriptorCodec.write(table))).isEqualTo(table);
     }
 
-    @Test
-    void laterVersionsAreRefused() {
-        ByteSlice later = ByteSlice.wrap(new byte[] {DescriptorCodec.VERSION + 1});
-        assertThatThrownBy(() -> DescriptorCodec.readTable(later)).isInstanceOf(CorruptBytes.class);
+    @ParameterizedTest
+    @ValueSource(ints = {10, 127})
+    void aVersionThatNoReleaseWroteIsRefused(int version) {
+        assertThatThrownBy(() -> DescriptorCodec.readTable(ByteSlice.of(version)))
+                .isInstanceOf(CorruptBytes.class)
+                .hasMessageContaining("a descriptor of version " + version);
     }
 }
