@@ -18,7 +18,6 @@ public enum ClusterFeature {
     HISTORY_GENERATIONS(6, "a history that is stored in generations"),
 
     STORAGE_CLAIMS(7, "a placement rule for storage that no table has yet"),
-    DEFERRED_READER_WAITS(7, "a schema change that waits for its readers at a later statement"),
     COPY_PROGRESS(7, "a report of how far the copying of replicas is"),
     BUILD_DISK_SPACE(7, "a report of the free disk space beside a build's runs"),
     PACED_BUILDS(7, "a scan task that says whether its build is concurrent"),
@@ -44,6 +43,7 @@ public enum ClusterFeature {
     UNLOGGED_RELATIONS(8, "an unlogged table or sequence"),
     SLOTS_WITHOUT_LIMIT(8, "a replication slot without a time limit"),
     EXACT_LOCALES(8, "a database whose collations have exactly PostgreSQL's rules"),
+    READER_LOCKS(8, "a schema change that relies on the locks of all its readers"),
     ;
 
     private final int since;

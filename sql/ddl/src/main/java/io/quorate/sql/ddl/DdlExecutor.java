@@ -3,7 +3,6 @@ package io.quorate.sql.ddl;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient;
-import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -64,16 +63,8 @@ public final class DdlExecutor {
         Relation original = Relations.find(statement.name(), session);
 
         if (original instanceof TableDescriptor table
-                && statement.actions().stream()
-                        .allMatch(action -> RewritingActions.ignoresRows(action, table))) {
-            session.changes().locks().deferred().ignoreRowsOf(Hierarchy.tree(table, before));
-        }
-        if (original instanceof TableDescriptor table
                 && statement.actions().stream().anyMatch(DdlExecutor::needsStrongestLock)) {
-            boolean mayReplace =
-                    statement.actions().stream()
-                            .anyMatch(action -> RewritingActions.mayRewrite(action, table));
-            session.changes().lock(mayReplace ? DdlLock.MAY_REPLACE : DdlLock.MAY_ALTER, table);
+            session.changes().lock(DdlLock.MAY_ALTER, table);
         }
         AlterPasses passes =
                 new AlterPasses(

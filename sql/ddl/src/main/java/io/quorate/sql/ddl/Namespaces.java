@@ -91,7 +91,7 @@ public final class Namespaces {
             throw DdlErrors.unsupported("renaming schema " + from, 0);
         }
         DdlErrors.refuseReservedSchema(to);
-        changes.lock(DdlLock.REPLACE, tablesIn(found, known));
+        changes.lock(DdlLock.ALTER, tablesIn(found, known));
         Schema locked = changes.known();
         DdlErrors.requireSchema(from, locked, 0);
         if (locked.hasNamespace(to)) {
@@ -199,7 +199,7 @@ public final class Namespaces {
     /// Its indexes and the sequences it owns go with it.
     private static void moveTable(TableDescriptor found, String to, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        changes.lock(DdlLock.REPLACE, found);
+        changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(changes, found);
         Schema locked = changes.known();
         refuseTaken(locked, to, table.name());

@@ -80,7 +80,7 @@ final class Renames {
         SchemaTransaction changes = session.changes();
         refuseTaken(changes.known(), found.schema(), to);
 
-        changes.lock(DdlLock.REPLACE, found);
+        changes.lock(DdlLock.ALTER, found);
         refuseTaken(changes.known(), found.schema(), to);
         changes.put(TableChanges.current(changes, found).withName(to));
     }

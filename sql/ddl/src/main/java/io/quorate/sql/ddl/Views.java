@@ -70,7 +70,7 @@ final class Views {
         String schemaName = placeOf(bound, name, place, session);
         ViewDescriptor before = existing(statement, schemaName, schema);
         if (before != null) {
-            changes.lock(DdlLock.MAY_REPLACE, before);
+            changes.lock(DdlLock.MAY_ALTER, before);
             checkReplacement(before, columns, schema);
         }
         ViewDescriptor view =

@@ -30,7 +30,7 @@ public final class ConvertedRoots {
 
     /// The lock for tables that are to be truncated or dropped. It lets [#logDeletions] see all their rows.
     public static DdlLock lockToDiscard(Set<Long> discarded, Schema schema) {
-        return routesOfLostRows(discarded, schema).isEmpty() ? DdlLock.DISCARD : DdlLock.REPLACE;
+        return routesOfLostRows(discarded, schema).isEmpty() ? DdlLock.DISCARD : DdlLock.ALTER;
     }
 
     /// Logs a deletion for each row that a converted root loses with some of its partitions.

@@ -6,11 +6,8 @@ import io.quorate.sql.lock.model.TableLockMode;
 /// For each kind of schema change, the lock that it takes on a relation, and what it does once it has the lock. The mode decides who
 /// waits. A transaction that cannot write waits for none of them.
 public enum DdlLock {
-    /// Changes columns, constraints or indexes.
+    /// Changes the table's name, columns, constraints or indexes.
     ALTER(TableLockMode.ALTER, Then.BLOCK_AND_READ_ROWS),
-
-    /// Makes the table's name lead to other rows, or to none, after it has read the old ones.
-    REPLACE(TableLockMode.ALTER, Then.BLOCK_AND_READ_ROWS),
 
     /// Drops or truncates the table.
     DISCARD(TableLockMode.ALTER, Then.BLOCK),
@@ -41,9 +38,6 @@ public enum DdlLock {
 
     /// May alter a table or view, or may leave it as it is.
     MAY_ALTER(TableLockMode.ALTER, Then.CHECK_DEFINITION),
-
-    /// The same for a change that may make the name lead to other rows, or to none.
-    MAY_REPLACE(TableLockMode.ALTER, Then.CHECK_DEFINITION),
 
     /// Keeps writers away from a table that may stay as it is.
     KEEP_ROWS(TableLockMode.SHARE_ROW_EXCLUSIVE, Then.CHECK_DEFINITION),
@@ -77,14 +71,6 @@ public enum DdlLock {
 
     public static DdlLock childrenExclusivelyOf(TableDescriptor parent) {
         return parent.isPartitioned() ? PARTITIONS_EXCLUSIVELY : INHERITORS;
-    }
-
-    /// Whether the change may fail the first write of a transaction that has read the relation.
-    boolean outdatesReads() {
-        return this == REPLACE
-                || this == MAY_REPLACE
-                || this == DISCARD
-                || this == PARTITIONS_EXCLUSIVELY;
     }
 
     TableLockMode mode() {

@@ -79,9 +79,8 @@ public final class SchemaCommit {
             if (pin != null) {
                 pin.requireValidIn(overlay.base(), changes.locks()::isBlockedByOther);
                 pin.requireReadsValidIn(overlay.base());
-                pin.written().keySet().forEach(storageChanges::noteWritten);
             }
-            storageChanges.markChangedRows(overlay, publisher.locks());
+            changes.locks().outdatePassedReads();
             changes.loads().beforeCommit();
             publisher.awaitEveryoneAt(overlay.base().version());
             storageChanges.beforeCommit(

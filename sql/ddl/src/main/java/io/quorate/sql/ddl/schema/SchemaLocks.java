@@ -78,8 +78,6 @@ public final class SchemaLocks {
     private final Supplier<@Nullable SchemaPin> writes;
     private final SessionLocks locks;
 
-    private final DeferredReaders deferred;
-
     /// Of the statements so far; all locked.
     private final List<Footprint> footprints = new ArrayList<>();
 
@@ -90,9 +88,6 @@ public final class SchemaLocks {
     private final Map<Long, Long> blocks = new TreeMap<>();
 
     private boolean hasLostLock;
-
-    /// Whether the running statement outdates what others have read of its relations.
-    private boolean outdatesReads;
 
     public record Mark(int footprints, int takenOver) {}
 
@@ -112,7 +107,6 @@ public final class SchemaLocks {
         this.overlay = overlay;
         this.writes = writes;
         locks = publisher.locks();
-        deferred = new DeferredReaders(locks, overlay, keepsSnapshot);
         publisher.reserveVersion();
     }
 
@@ -123,49 +117,8 @@ public final class SchemaLocks {
 
     // Locks that a statement asks for.
 
-    void beginStatement() {
-        outdatesReads = false;
-    }
-
-    public DeferredReaders deferred() {
-        return deferred;
-    }
-
-    /// Waits for the readers that the locks of these relations have passed, because the transaction
-    /// is about to outdate their reads. Returns whether they may have written to its tables meanwhile.
-    public boolean awaitReadersOf(Collection<Long> outdated) {
-        Map<LockTag, TableLockMode> kept = deferred.locksToKeep(outdated);
-        if (kept.isEmpty()) {
-            return false;
-        }
-        requireValid();
-        int mark = locks.mark();
-        try {
-            return deferred.tryKeepScannedRows() && stepBack(kept);
-        } finally {
-            locks.rollbackTo(mark);
-        }
-    }
-
-    /// Waits under the weaker locks. Returns whether one of them has admitted writes.
-    private boolean stepBack(Map<LockTag, TableLockMode> kept) {
-        Set<Long> opened = new LinkedHashSet<>(takenOver);
-        opened.removeIf(oid -> kept.get(LockTag.relation(oid)) != DeferredReaders.ADMITS_WRITES);
-        startBeforeWaiting();
-        // An error leaves the tables without their locks or blocks.
-        hasLostLock = true;
-        locks.awaitDeferredReaders(kept);
-        if (!opened.isEmpty()) {
-            // A writer has lifted the block of its table.
-            var _ = publisher.block(opened, blocks);
-        }
-        hasLostLock = false;
-        return !opened.isEmpty();
-    }
-
     /// Returns the tables that the transaction has taken over with this call.
     Set<Long> acquire(DdlLock kind, List<Long> relations) {
-        outdatesReads |= kind.outdatesReads() && !relations.isEmpty();
         if (kind.then() == DdlLock.Then.CHECK_DEFINITION) {
             lockCurrent(relations, kind.mode());
             return Set.of();
@@ -361,9 +314,8 @@ public final class SchemaLocks {
         }
     }
 
-    /// Waits for the writing transactions that use these views, and keeps out new ones.
+    /// Waits for the transactions that use these views and may write, and keeps out new ones.
     private void lockViews(List<Long> views) {
-        outdatesReads |= !views.isEmpty();
         lock(
                 views.stream()
                         .filter(overlay.base().objects(temporary.database()).views()::containsKey)
@@ -379,50 +331,12 @@ public final class SchemaLocks {
         if (!tables.isEmpty()) {
             startBeforeWaiting();
         }
-        if (mode == TableLockMode.ALTER && outdatesReads && awaitReadersOf(tables)) {
-            transaction.renewSnapshot();
-        }
-        List<LockTag> tags = deferred.noteLocks(tables, mode);
+        List<LockTag> tags = tables.stream().map(LockTag::relation).toList();
         if (mode == TableLockMode.ALTER) {
-            locks.lockToAlter(tags, this::waitFor);
+            locks.lockToAlter(tags, _ -> Claim.State.AWAITING_ALL);
         } else {
             locks.lockAll(tags, mode, Scope.TRANSACTION);
         }
-    }
-
-    /// Chooses how to wait for the readers of a relation. A transaction that holds a table may
-    /// deadlock with a reader that goes on to write, and keeps that table's writers waiting. It
-    /// therefore waits only for readers that its change would otherwise fail, and
-    /// [defers][DeferredReaders] the wait for the others.
-    private Claim.State waitFor(LockTag relation) {
-        if (!mayBlockWriters()) {
-            return Claim.State.AWAITING_READERS;
-        }
-        if (outdatesReads || locks.holds(relation, TableLockMode.ROW_EXCLUSIVE)) {
-            return Claim.State.AWAITING_ALL;
-        }
-        return ClusterFeature.DEFERRED_READER_WAITS.isActive(manager.env())
-                ? Claim.State.DEFERRING
-                : Claim.State.WAITING;
-    }
-
-    /// Whether the transaction may hold a lock on a committed relation, or on its rows, for which a
-    /// writer would wait.
-    private boolean mayBlockWriters() {
-        Catalog base = overlay.base();
-        List<Long> held = new ArrayList<>();
-        locks.forEachTableLock((oid, mode) -> {
-            boolean blocksWrites = DeferredReaders.blocksWrites(mode);
-            boolean locksRows =
-                    mode == TableLockMode.ROW_SHARE || mode == TableLockMode.ROW_EXCLUSIVE;
-            if (definitionIn(base, oid) != null
-                    ? blocksWrites || locksRows
-                    : blocksWrites
-                            && base.objects(temporary.database()).sequences().containsKey(oid)) {
-                held.add(oid);
-            }
-        });
-        return !held.isEmpty();
     }
 
     private void lockObjects(Collection<String> exclusive, Collection<String> shared) {
@@ -488,7 +402,6 @@ public final class SchemaLocks {
     /// Before a DDL statement reads tables at the transaction's current snapshot: makes sure that their
     /// descriptors are those of that snapshot.
     public void admitReads(Collection<TableDescriptor> tables) {
-        deferred.noteRowsScanned(tables);
         Set<Long> oids = committed(oidsOf(tables));
         takenOver.forEach(oids::remove);
         if (oids.isEmpty()) {
@@ -530,6 +443,20 @@ public final class SchemaLocks {
             SnapshotCheck.requireSameRows(table, manager.readAt(snapshot), now);
         } finally {
             now.rollback();
+        }
+    }
+
+    /// Sets [TableDescriptor#rowsChangedIn] of the tables that the transaction has altered. Before
+    /// [ClusterFeature#READER_LOCKS], an older node's transaction may have read such a table without
+    /// a lock that lasts. The field makes its first write fail.
+    void outdatePassedReads() {
+        if (!ClusterFeature.READER_LOCKS.isActive(manager.env())) {
+            locks.forEachTableLock((oid, mode) -> {
+                TableDescriptor table = overlay.working().table(oid);
+                if (mode == TableLockMode.ALTER && table != null && overlay.hasTable(oid)) {
+                    overlay.put(table.withChangedRows());
+                }
+            });
         }
     }
 

@@ -191,7 +191,6 @@ public final class SchemaTransaction {
         }
         Catalog before = catalog();
         locks.requireValid();
-        locks.beginStatement();
         loads.beginStatement();
         Mark mark = mark();
         boolean isDone = false;
@@ -209,7 +208,6 @@ public final class SchemaTransaction {
         } finally {
             isInStatement = false;
             unchanged.clear();
-            locks.deferred().endStatement();
             if (!isDone) {
                 rollbackTo(mark);
             }

@@ -12,23 +12,16 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.catalog.store.RemovalLog;
-import io.quorate.sql.lock.SessionLocks;
-import io.quorate.sql.lock.model.LockTag;
-import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.Transaction;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// A rollback to a savepoint takes nothing back here. That can cost a later FLASHBACK a copy, but no row.
 public final class StorageChanges {
     private final Set<Long> truncated = new HashSet<>();
-    private final Set<Long> written = new TreeSet<>();
     private final Map<Long, RemovalLog.Entry> revived = new TreeMap<>();
 
     /// The columns that USING clauses have transformed so far, by the storage of the table afterwards. A rollback to a
@@ -56,33 +48,6 @@ public final class StorageChanges {
 
     public boolean hasTruncated(TableDescriptor table) {
         return truncated.contains(table.oid());
-    }
-
-    /// Records that the transaction changes rows of a table, in columns that others may have read.
-    public void noteWritten(long table) {
-        written.add(table);
-    }
-
-    /// Returns the tables whose rows the transaction has changed, as [#noteWritten] records them.
-    public Set<Long> written() {
-        return Collections.unmodifiableSet(written);
-    }
-
-    /// Sets [TableDescriptor#rowsChangedIn] of the tables that the transaction has both written and altered under an exclusive
-    /// lock. The rows of a table count for its ancestors too.
-    void markChangedRows(CatalogOverlay overlay, SessionLocks locks) {
-        Deque<Long> pending = new ArrayDeque<>(written);
-        while (!pending.isEmpty()) {
-            long oid = pending.remove();
-            TableDescriptor table = overlay.working().table(oid);
-            if (table == null) {
-                continue;
-            }
-            if (overlay.hasTable(oid) && locks.holds(LockTag.relation(oid), TableLockMode.ALTER)) {
-                overlay.put(table.withChangedRows());
-            }
-            table.inheritance().parents().stream().filter(written::add).forEach(pending::add);
-        }
     }
 
     /// Records that USING clauses computed these columns while the table moved to new storage.

@@ -75,7 +75,7 @@ final class TypeChanges {
             refuse(action, columnOf(found, action), found, session);
             PartitionKeys.refuseChange(found, action.column().text(), "alter column");
         }
-        changes.lock(DdlLock.REPLACE, concerned(actions, found, session));
+        changes.lock(DdlLock.ALTER, concerned(actions, found, session));
         TableDescriptor before = TableChanges.current(changes, found);
         List<ColumnDescriptor> columns = new ArrayList<>(before.columns());
         Map<Integer, Expression> using = new LinkedHashMap<>();

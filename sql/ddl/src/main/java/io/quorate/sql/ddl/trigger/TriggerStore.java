@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the triggers of tables and views alike. A view appears [as a table][ViewDescriptor#asTable].
@@ -30,9 +29,7 @@ public final class TriggerStore {
     /// Waits for the writers of a table and its partitions, so that no committed write misses a trigger.
     TableDescriptor takeOver(TableDescriptor table) {
         if (changes.known().table(table.oid()) != null) {
-            List<TableDescriptor> tables = Hierarchy.withPartitions(table, changes.known());
-            changes.locks().deferred().ignoreRowsOf(tables);
-            changes.lock(DdlLock.EXTEND, tables);
+            changes.lock(DdlLock.EXTEND, Hierarchy.withPartitions(table, changes.known()));
         }
         return current(table);
     }

@@ -148,7 +148,6 @@ final class Admission {
                 // PostgreSQL computes a row before it locks it, so it holds none while it waits
                 // here.
                 lockIfContended(plan.locks().ofSequences(statement.parameters()));
-                guard.awaitOutdatedReaders(plan);
             }
             boolean hasChanged = guard.catchUpAfter(waits) && visibleSchema.schema() != schema;
             if (refused == null && !hasChanged && guard.awaitWritable(plan.physical())) {

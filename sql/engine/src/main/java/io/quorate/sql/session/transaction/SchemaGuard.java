@@ -5,7 +5,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -24,19 +23,13 @@ import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PhysicalPlan;
-import io.quorate.sql.plan.PlanNode;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the statements of a session's transaction consistent with concurrent schema changes. A
@@ -363,11 +356,6 @@ public final class SchemaGuard {
             }
             noteReads(bound, read);
             noteLockedReads(bound, plan);
-            noteRowsScanned(physical.access().scanned());
-            noteRowsUsed(reached);
-            if (active.changesSchema() && !isBackfill(plan)) {
-                noteChangedRows(reached);
-            }
             return true;
         }
         restartIfInSchemaChange();
@@ -387,88 +375,12 @@ public final class SchemaGuard {
         readLocks.noteReads(bound, plan.locks().implied());
     }
 
-    /// Whether the plan updates only columns that this transaction has added, and that no other can therefore have read.
-    private boolean isBackfill(CompiledPlan plan) {
-        if (!(plan.physical().root() instanceof PlanNode.Update update)
-                || plan.triggers().exist()) {
-            return false;
-        }
-        TableDescriptor own = update.table().keys().table();
-        TableDescriptor committed = schemas.catalog().table(own.oid());
-        return committed != null
-                && Arrays.stream(update.positions())
-                        .allMatch(position ->
-                                committed.positionOf(own.columns().get(position).id()) < 0);
-    }
-
-    private void noteRowsScanned(List<TableDescriptor> tables) {
-        SchemaTransaction own = active.changes();
-        if (own != null) {
-            own.locks().deferred().noteRowsScanned(tables);
-        }
-    }
-
-    private void noteRowsUsed(List<TableDescriptor> tables) {
-        SchemaTransaction own = active.changes();
-        if (own != null) {
-            own.locks().deferred().noteRowsUsed(tables);
-        }
-    }
-
-    /// Waits for the readers that the transaction has passed, if the plan changes what they have read.
-    /// The caller holds the plan's locks, and takes its snapshot afterwards.
-    public void awaitOutdatedReaders(CompiledPlan plan) {
-        SchemaTransaction own = active.changes();
-        if (own != null && !own.locks().deferred().relations().isEmpty() && !isBackfill(plan)) {
-            List<TableDescriptor> written = writtenAmong(plan.physical().changedTables());
-            awaitReaders(own, written.stream().map(TableDescriptor::oid).toList());
-        }
-    }
-
-    /// Waits for the passed readers whose reads were outdated in a way that no statement foresaw, as by
-    /// the action of a foreign key or by an exchange of column names.
-    void awaitOutdatedReadersAtCommit() {
-        SchemaTransaction own = active.changes();
-        if (own != null && !own.locks().deferred().relations().isEmpty()) {
-            awaitReaders(own, own.storageChanges().written());
-        }
-    }
-
-    /// @param written the tables whose rows change. Those count for their ancestors too
-    private void awaitReaders(SchemaTransaction own, Collection<Long> written) {
-        Schema known = own.known();
-        Set<Long> outdated = new LinkedHashSet<>();
-        for (long oid : written) {
-            TableDescriptor table = known.table(oid);
-            if (table != null) {
-                Stream.concat(Stream.of(table), Hierarchy.ancestors(table, known).stream())
-                        .filter(own::hasChanged)
-                        .forEach(each -> outdated.add(each.oid()));
-            }
-        }
-        for (long oid : own.locks().deferred().relations()) {
-            TableDescriptor committed = schemas.catalog().table(oid);
-            if (committed != null && !ReadLocks.isCurrent(committed, own.catalog().table(oid))) {
-                outdated.add(oid);
-            }
-        }
-        var _ = own.locks().awaitReadersOf(outdated);
-    }
-
-    private void noteChangedRows(List<TableDescriptor> reached) {
-        SchemaTransaction own = active.changes();
-        if (own != null) {
-            writtenAmong(reached).forEach(table -> own.storageChanges().noteWritten(table.oid()));
-        }
-    }
-
     /// As [#admit], for work that reads tables without a plan.
     public boolean admit(Schema bound, List<TableDescriptor> scanned, Transaction transaction) {
         boolean isValid =
                 isValidAtSnapshot(bound, shared(bound, scanned), List.of(), List.of(), transaction);
         if (isValid) {
             noteReads(bound, scanned);
-            noteRowsScanned(scanned);
         } else {
             restartIfInSchemaChange();
         }
@@ -565,8 +477,6 @@ public final class SchemaGuard {
         }
         locks.fence();
         List<TableDescriptor> written = noteWritten(bound, reached);
-        noteChangedRows(reached);
-        noteRowsUsed(reached);
         if (fixed != null && !fixed.covers(written, false)) {
             throw SchemaPin.schemaChanged();
         }
