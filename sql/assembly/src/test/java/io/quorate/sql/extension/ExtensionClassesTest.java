@@ -16,6 +16,7 @@ import io.quorate.sql.inverted.TermExtractor;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
 import io.quorate.sql.inverted.opclass.OperatorClasses;
+import io.quorate.sql.script.TermQueries;
 import io.quorate.sql.trigram.Similarity;
 import io.quorate.sql.trigram.Trigrams;
 import io.quorate.sql.type.ExtensionTypes;
@@ -193,7 +194,7 @@ final class ExtensionClassesTest {
                                                 operator, true, type, argumentType)))
                         .search(argument, null);
         if (matches || search.isExact()) {
-            assertThat(search.query().matches(terms))
+            assertThat(TermQueries.matches(search.query(), terms))
                     .as("seed %d: '%s' %s '%s'", seed(), value, operator, argument)
                     .isEqualTo(matches);
         }

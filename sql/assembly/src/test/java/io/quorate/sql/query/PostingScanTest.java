@@ -14,6 +14,7 @@ import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
+import io.quorate.sql.script.TermQueries;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.testing.Tier;
@@ -49,7 +50,9 @@ final class PostingScanTest {
         for (int i = 0; i < QUERIES; i++) {
             TermQuery query = query(3);
             List<ByteSlice> expected =
-                    rows.keySet().stream().filter(row -> query.matches(rows.get(row))).toList();
+                    rows.keySet().stream()
+                            .filter(row -> TermQueries.matches(query, rows.get(row)))
+                            .toList();
             List<ByteSlice> found = new ArrayList<>();
             TermSearch search = new TermSearch(query, i % 4 != 0);
             try (Workspace workspace = new Workspace(memory, files, 16 << 20)) {
@@ -60,7 +63,7 @@ final class PostingScanTest {
                                 new PostingWorkspace(workspace),
                                 random.nextInt(2))) {
                     for (ByteSlice row = scan.next(); row != null; row = scan.next()) {
-                        if (scan.isExact() || query.matches(rows.get(row))) {
+                        if (scan.isExact() || TermQueries.matches(query, rows.get(row))) {
                             found.add(row);
                         }
                     }

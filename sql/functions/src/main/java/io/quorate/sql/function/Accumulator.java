@@ -9,10 +9,6 @@ public interface Accumulator {
     /// business. It must not keep the array.
     void add(@Nullable Object[] arguments);
 
-    /// Takes over what another accumulator of the same aggregate has seen, as if its rows followed
-    /// the rows of this one.
-    void merge(Accumulator other);
-
     /// Whether it keeps every value it is given, so that its memory grows with each.
     default boolean collects() {
         return false;

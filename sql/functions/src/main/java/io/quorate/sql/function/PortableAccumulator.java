@@ -15,7 +15,8 @@ public interface PortableAccumulator extends Accumulator {
 
     void writeState(ByteWriter out);
 
-    /// Does as [#merge] with an accumulator that wrote its state there.
+    /// Merges the state that another accumulator of this aggregate wrote, as if its rows followed
+    /// the rows of this one.
     void mergeState(ByteReader in);
 
     /// Whether the aggregate has such accumulators.

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,58 +19,22 @@ public sealed interface TermQuery {
     long NODE_BYTES = 128;
 
     /// Every row, also one without entries: the table has to be scanned.
-    record All() implements TermQuery {
-        @Override
-        public boolean matches(NavigableSet<ByteSlice> terms) {
-            return true;
-        }
-    }
+    record All() implements TermQuery {}
 
-    record None() implements TermQuery {
-        @Override
-        public boolean matches(NavigableSet<ByteSlice> terms) {
-            return false;
-        }
-    }
+    record None() implements TermQuery {}
 
     /// The row has this term.
-    record Term(ByteSlice term) implements TermQuery {
-        @Override
-        public boolean matches(NavigableSet<ByteSlice> terms) {
-            return terms.contains(term);
-        }
-    }
+    record Term(ByteSlice term) implements TermQuery {}
 
     /// The row has a term in `[from, to)`, in unsigned order. Null is no upper bound.
-    record Range(ByteSlice from, @Nullable ByteSlice to) implements TermQuery {
-        @Override
-        public boolean matches(NavigableSet<ByteSlice> terms) {
-            ByteSlice first = terms.ceiling(from);
-            return first != null && (to == null || first.compareTo(to) < 0);
-        }
-    }
+    record Range(ByteSlice from, @Nullable ByteSlice to) implements TermQuery {}
 
-    record And(List<TermQuery> children) implements TermQuery {
-        @Override
-        public boolean matches(NavigableSet<ByteSlice> terms) {
-            return children.stream().allMatch(child -> child.matches(terms));
-        }
-    }
+    record And(List<TermQuery> children) implements TermQuery {}
 
-    record Or(List<TermQuery> children) implements TermQuery {
-        @Override
-        public boolean matches(NavigableSet<ByteSlice> terms) {
-            return children.stream().anyMatch(child -> child.matches(terms));
-        }
-    }
+    record Or(List<TermQuery> children) implements TermQuery {}
 
     /// At least `count` of the children match, where `1 < count < children.size()`.
-    record AtLeast(int count, List<TermQuery> children) implements TermQuery {
-        @Override
-        public boolean matches(NavigableSet<ByteSlice> terms) {
-            return children.stream().filter(child -> child.matches(terms)).count() >= count;
-        }
-    }
+    record AtLeast(int count, List<TermQuery> children) implements TermQuery {}
 
     static TermQuery term(ByteSlice term) {
         return new Term(term);
@@ -140,7 +103,4 @@ public sealed interface TermQuery {
                         ? and(children)
                         : new AtLeast(needed, List.copyOf(children));
     }
-
-    /// Whether a row with these terms matches.
-    boolean matches(NavigableSet<ByteSlice> terms);
 }

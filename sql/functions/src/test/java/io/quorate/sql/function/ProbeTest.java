@@ -2,6 +2,8 @@ package io.quorate.sql.function;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.type.SessionFormat;
@@ -115,12 +117,15 @@ class ProbeTest {
             whole.add(arguments);
             (i < texts.size() / 2 ? first : second).add(arguments);
         }
-        first.merge(second);
         String answer = show(aggregate.resultType(), whole.result());
+        if (!PortableAccumulator.isMadeBy(aggregate)) {
+            return answer;
+        }
+        ByteWriter state = new ByteWriter();
+        ((PortableAccumulator) second).writeState(state);
+        ((PortableAccumulator) first).mergeState(new ByteReader(state.toSlice()));
         String merged = show(aggregate.resultType(), first.result());
-        // Sums of floats depend on their order.
-        boolean rounded = aggregate.resultType().name().startsWith("float");
-        return rounded || answer.equals(merged) ? answer : answer + " but merged " + merged;
+        return answer.equals(merged) ? answer : answer + " but merged " + merged;
     }
 
     private static String rows(ProbeExpression.Value value) {

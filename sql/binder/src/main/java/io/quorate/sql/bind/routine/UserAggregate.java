@@ -1,6 +1,5 @@
 package io.quorate.sql.bind.routine;
 
-import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.UserFunctions;
@@ -142,11 +141,6 @@ final class UserAggregate implements Accumulator {
         all[0] = state;
         System.arraycopy(arguments, 0, all, 1, arguments.length);
         state = steps.transition().implementation().call(context, all);
-    }
-
-    @Override
-    public void merge(Accumulator other) {
-        throw Check.unreachable("a user's aggregate is not computed in parts");
     }
 
     @Override

@@ -106,11 +106,6 @@ final class PartialCalls {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            inner.merge(((Step) other).inner);
-        }
-
-        @Override
         public @Nullable Object keptValue() {
             return inner.keptValue();
         }

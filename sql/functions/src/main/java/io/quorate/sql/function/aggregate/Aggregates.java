@@ -117,11 +117,6 @@ public final class Aggregates {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            count += ((Count) other).count;
-        }
-
-        @Override
         public void addNumber(long value) {
             count++;
         }
@@ -167,11 +162,6 @@ public final class Aggregates {
         @Override
         public @Nullable Object keptValue() {
             return state;
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            take(((Folding) other).state);
         }
 
         @Override
@@ -226,11 +216,6 @@ public final class Aggregates {
         @Override
         public @Nullable Object keptValue() {
             return state;
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            take(((Extreme) other).state);
         }
 
         @Override

@@ -16,10 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class Collecting {
     private Collecting() {}
 
-    /// The delimiter stands before each value but the first; that of the first is kept for a merge.
+    /// The delimiter stands before each value but the first.
     static final class Text implements Accumulator {
         private final StringBuilder text = new StringBuilder();
-        private String firstDelimiter = "";
         private boolean any;
 
         @Override
@@ -27,17 +26,10 @@ final class Collecting {
             if (arguments[0] == null) {
                 return;
             }
-            String delimiter = arguments[1] == null ? "" : (String) arguments[1];
-            append(delimiter, (String) arguments[0]);
-        }
-
-        private void append(String delimiter, CharSequence value) {
-            if (any) {
-                text.append(delimiter);
-            } else {
-                firstDelimiter = delimiter;
+            if (any && arguments[1] != null) {
+                text.append((String) arguments[1]);
             }
-            text.append(value);
+            text.append((String) arguments[0]);
             any = true;
         }
 
@@ -57,14 +49,6 @@ final class Collecting {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            Text more = (Text) other;
-            if (more.any) {
-                append(more.firstDelimiter, more.text);
-            }
-        }
-
-        @Override
         public @Nullable Object result() {
             return any ? text.toString() : null;
         }
@@ -72,7 +56,6 @@ final class Collecting {
 
     static final class Bytes implements Accumulator {
         private final ByteWriter bytes = new ByteWriter();
-        private ByteSlice firstDelimiter = ByteSlice.EMPTY;
         private boolean any;
 
         @Override
@@ -80,17 +63,10 @@ final class Collecting {
             if (arguments[0] == null) {
                 return;
             }
-            ByteSlice delimiter = arguments[1] == null ? ByteSlice.EMPTY : (ByteSlice) arguments[1];
-            append(delimiter, (ByteSlice) arguments[0]);
-        }
-
-        private void append(ByteSlice delimiter, ByteSlice value) {
-            if (any) {
-                bytes.putRaw(delimiter);
-            } else {
-                firstDelimiter = delimiter;
+            if (any && arguments[1] != null) {
+                bytes.putRaw((ByteSlice) arguments[1]);
             }
-            bytes.putRaw(value);
+            bytes.putRaw((ByteSlice) arguments[0]);
             any = true;
         }
 
@@ -106,14 +82,6 @@ final class Collecting {
 
         private static int lengthOf(@Nullable Object bytes) {
             return bytes == null ? 0 : ((ByteSlice) bytes).length();
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            Bytes more = (Bytes) other;
-            if (more.any) {
-                append(more.firstDelimiter, more.bytes.toSlice());
-            }
         }
 
         @Override
@@ -139,11 +107,6 @@ final class Collecting {
         @Override
         public boolean collects() {
             return true;
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            elements.addAll(((Elements) other).elements);
         }
 
         @Override
@@ -180,13 +143,6 @@ final class Collecting {
         @Override
         public boolean collects() {
             return true;
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            for (SqlArray array : ((Arrays) other).arrays) {
-                add(new Object[] {array});
-            }
         }
 
         @Override

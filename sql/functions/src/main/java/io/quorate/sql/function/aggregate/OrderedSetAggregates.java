@@ -1,6 +1,5 @@
 package io.quorate.sql.function.aggregate;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.Accumulator;
@@ -57,11 +56,6 @@ final class OrderedSetAggregates {
         @Override
         public boolean collects() {
             return true;
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            throw Check.unreachable("ordered rows are given to one accumulator");
         }
 
         @Override
@@ -139,11 +133,6 @@ final class OrderedSetAggregates {
                 most = last;
                 mostCount = lastCount;
             }
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            throw Check.unreachable("ordered rows are given to one accumulator");
         }
 
         @Override

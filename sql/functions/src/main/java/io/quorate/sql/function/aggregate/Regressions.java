@@ -86,23 +86,6 @@ public final class Regressions {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            Sums more = (Sums) other;
-            if (more.n == 0) {
-                return;
-            }
-            double apartX = n == 0 ? 0 : sx / n - more.sx / more.n;
-            double apartY = n == 0 ? 0 : sy / n - more.sy / more.n;
-            double weight = n * more.n / (n + more.n);
-            sxx += more.sxx + apartX * apartX * weight;
-            syy += more.syy + apartY * apartY * weight;
-            sxy += more.sxy + apartX * apartY * weight;
-            sx += more.sx;
-            sy += more.sy;
-            n += more.n;
-        }
-
-        @Override
         public @Nullable Object result() {
             return answer.of(this);
         }

@@ -73,14 +73,6 @@ final class Sums {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            OfIntegers more = (OfIntegers) other;
-            count += more.count;
-            large = large.add(more.large);
-            addToSum(more.small);
-        }
-
-        @Override
         public void addNumber(long value) {
             count++;
             addToSum(value);
@@ -137,12 +129,6 @@ final class Sums {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            count += ((OfNumerics) other).count;
-            sum = sum.add(((OfNumerics) other).sum);
-        }
-
-        @Override
         public void writeState(ByteWriter out) {
             out.putVarLong(count);
             Aggregates.writeValue(SqlType.NUMERIC, sum, out);
@@ -186,11 +172,6 @@ final class Sums {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            take(((OfFloats) other).sum);
-        }
-
-        @Override
         public @Nullable Object result() {
             return sum;
         }
@@ -219,14 +200,6 @@ final class Sums {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            OfDoubles more = (OfDoubles) other;
-            if (more.count > 0) {
-                take(more.count, more.sum);
-            }
-        }
-
-        @Override
         public @Nullable Object result() {
             if (count == 0) {
                 return null;
@@ -250,12 +223,6 @@ final class Sums {
                 count++;
                 sum = sum.plus(value);
             }
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            count += ((OfIntervals) other).count;
-            sum = sum.plus(((OfIntervals) other).sum);
         }
 
         @Override

@@ -59,14 +59,6 @@ final class Variances {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            OfNumerics more = (OfNumerics) other;
-            count += more.count;
-            sum = sum.add(more.sum);
-            sumOfSquares = sumOfSquares.add(more.sumOfSquares);
-        }
-
-        @Override
         public @Nullable Object result() {
             if (count == 0 || wanted.sample() && count == 1) {
                 return null;
@@ -116,28 +108,6 @@ final class Variances {
             if (Double.isInfinite(sum) || Double.isInfinite(squares)) {
                 squares = Double.NaN;
             }
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            OfDoubles more = (OfDoubles) other;
-            if (more.count == 0) {
-                return;
-            }
-            if (count == 0) {
-                squares = more.squares;
-            } else {
-                double difference = sum / count - more.sum / more.count;
-                squares +=
-                        more.squares
-                                + count
-                                        * more.count
-                                        * difference
-                                        * difference
-                                        / (count + more.count);
-            }
-            count += more.count;
-            sum += more.sum;
         }
 
         @Override

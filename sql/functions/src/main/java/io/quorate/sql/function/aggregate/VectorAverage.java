@@ -28,19 +28,6 @@ final class VectorAverage implements Accumulator, ValueSize.Sized {
         }
     }
 
-    @Override
-    public void merge(Accumulator other) {
-        VectorAverage part = (VectorAverage) other;
-        DenseVector average = part.result();
-        if (average != null) {
-            admit(average);
-            for (int i = 0; i < sums.length; i++) {
-                sums[i] += part.sums[i];
-            }
-            count += part.count;
-        }
-    }
-
     /// Checks that a vector has as many dimensions as the first.
     private void admit(DenseVector vector) {
         if (count == 0) {

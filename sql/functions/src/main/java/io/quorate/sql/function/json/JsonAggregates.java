@@ -89,14 +89,6 @@ public final class JsonAggregates {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            Selective more = (Selective) other;
-            hasRows |= more.hasRows;
-            more.keys.forEach(this::addKey);
-            kept.merge(more.kept);
-        }
-
-        @Override
         public @Nullable Object result() {
             return hasRows ? Objects.requireNonNullElse(kept.result(), empty) : null;
         }
@@ -153,15 +145,6 @@ public final class JsonAggregates {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            StringBuilder more = ((TextArray) other).state;
-            if (more != null) {
-                boolean nullFirst = more.charAt(0) == 'n';
-                next(JsonMaking.isLong(types.getFirst()) && !nullFirst).append(more);
-            }
-        }
-
-        @Override
         public @Nullable Object result() {
             return state == null ? null : "[" + state + "]";
         }
@@ -181,14 +164,6 @@ public final class JsonAggregates {
             List<Json> elements = state == null ? new ArrayList<>() : state;
             state = elements;
             return elements;
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            List<Json> more = ((ValueArray) other).state;
-            if (more != null) {
-                elements().addAll(more);
-            }
         }
 
         @Override
@@ -222,14 +197,6 @@ public final class JsonAggregates {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            StringBuilder more = ((TextObject) other).state;
-            if (more != null) {
-                next().append(more);
-            }
-        }
-
-        @Override
         public @Nullable Object result() {
             return state == null ? null : "{ " + state + " }";
         }
@@ -249,14 +216,6 @@ public final class JsonAggregates {
             Map<String, Json> members = state == null ? new LinkedHashMap<>() : state;
             state = members;
             return members;
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            Map<String, Json> more = ((ValueObject) other).state;
-            if (more != null) {
-                members().putAll(more);
-            }
         }
 
         @Override

@@ -44,13 +44,6 @@ public final class RangeAggregates {
         }
 
         @Override
-        public void merge(Accumulator other) {
-            Union more = (Union) other;
-            any |= more.any;
-            ranges.addAll(more.ranges);
-        }
-
-        @Override
         public @Nullable Object result() {
             return any ? Multirange.of(type, ranges) : null;
         }
@@ -74,11 +67,6 @@ public final class RangeAggregates {
         @Override
         public @Nullable Object keptValue() {
             return state;
-        }
-
-        @Override
-        public void merge(Accumulator other) {
-            add(new Object[] {((Intersection) other).state});
         }
 
         @Override

@@ -159,7 +159,7 @@ final class TermsTest {
             boolean findsAny = false;
             for (int i = 0; i < values.size(); i++) {
                 boolean isTrue = holds.test(values.get(i), argument);
-                boolean matches = search.query().matches(terms.get(i));
+                boolean matches = matches(search.query(), terms.get(i));
                 if (matches != isTrue && (isTrue || search.isExact())) {
                     throw new AssertionError(
                             "%s, %s, %s: %s".formatted(values.get(i), condition, argument, search));
@@ -249,5 +249,23 @@ final class TermsTest {
     private static TermExtractor extractor(String className) {
         return Objects.requireNonNull(OperatorClasses.named(OperatorClass.GIN, className))
                 .extractor();
+    }
+
+    private static boolean matches(TermQuery query, NavigableSet<ByteSlice> terms) {
+        return switch (query) {
+            case TermQuery.All _ -> true;
+            case TermQuery.None _ -> false;
+            case TermQuery.Term(var term) -> terms.contains(term);
+            case TermQuery.Range(var from, var to) -> {
+                ByteSlice first = terms.ceiling(from);
+                yield first != null && (to == null || first.compareTo(to) < 0);
+            }
+            case TermQuery.And(var children) ->
+                    children.stream().allMatch(child -> matches(child, terms));
+            case TermQuery.Or(var children) ->
+                    children.stream().anyMatch(child -> matches(child, terms));
+            case TermQuery.AtLeast(int count, var children) ->
+                    children.stream().filter(child -> matches(child, terms)).count() >= count;
+        };
     }
 }

@@ -22,8 +22,6 @@ public final class TsVector implements Occurrences, TypedValue, ValueSize.Sized 
     /// The limit of [#dataBytes].
     public static final int DATA_BYTES_MAX = (1 << 20) - 1;
 
-    public static final TsVector EMPTY = new Appender().finish();
-
     /// For each lexeme its bytes, a zero, the number of positions and the positions, of 16 bits each.
     private final byte[] entries;
 
