@@ -14,8 +14,8 @@ import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.StoredQuery.Source;
 import io.quorate.sql.catalog.part.StoredQuery.SourceColumn;
 import io.quorate.sql.parse.Parser;
-import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -115,16 +115,9 @@ public final class Sources {
     /// The query with the columns that its sources have gained between two schemas. Only `*` reaches them: they get names
     /// that the query does not use, and that no NATURAL join can match.
     public static StoredQuery widened(StoredQuery query, Schema before, Schema after) {
-        Set<String> taken = new HashSet<>();
-        Trees.walk(
-                Parser.parseStatement(query.sql()),
-                node -> {
-                    if (node instanceof Name name) {
-                        taken.add(name.text());
-                    } else if (node instanceof Expression.ColumnReference column) {
-                        taken.add(column.last());
-                    }
-                });
+        Node tree = Parser.parseStatement(query.sql());
+        Set<String> taken = new HashSet<>(Trees.columnNames(tree));
+        Trees.findAll(tree, Name.class).forEach(name -> taken.add(name.text()));
         query.sources()
                 .forEach(source -> source.columns().forEach(column -> taken.add(column.name())));
         List<Source> sources = new ArrayList<>();

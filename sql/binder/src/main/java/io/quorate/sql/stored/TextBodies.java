@@ -20,7 +20,6 @@ import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.print.AstPrinter;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -64,8 +63,7 @@ public final class TextBodies {
 
     /// Whether each name of a statement means the same in two schemas. A `*` may gain columns if no output moves.
     public static boolean resolvesAlike(Statement statement, Resolution before, Resolution after) {
-        List<Node> nodes = new ArrayList<>();
-        Trees.walk(statement, nodes::add);
+        List<Node> nodes = Trees.findAll(statement, Node.class);
         Map<RangeEntry, RangeEntry> successors = new IdentityHashMap<>();
         Set<Node> lastOutputs = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Node node : nodes) {

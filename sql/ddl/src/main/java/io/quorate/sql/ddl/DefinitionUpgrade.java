@@ -290,15 +290,12 @@ public final class DefinitionUpgrade {
     }
 
     private boolean hasConstant(Node bound, Predicate<SqlType> test) {
-        List<SqlType> types = new ArrayList<>();
-        Trees.walk(
+        return Trees.anyMatch(
                 bound,
-                node -> {
-                    if (BoundSql.read(node) instanceof BoundSql.Value value) {
-                        types.add(RoutineTypes.of(value.typeOid(), changes.known()));
-                    }
-                });
-        return types.stream().anyMatch(type -> contains(type, test));
+                node ->
+                        BoundSql.read(node) instanceof BoundSql.Value value
+                                && contains(
+                                        RoutineTypes.of(value.typeOid(), changes.known()), test));
     }
 
     private static boolean contains(SqlType type, Predicate<SqlType> test) {

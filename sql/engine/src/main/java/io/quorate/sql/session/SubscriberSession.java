@@ -311,7 +311,7 @@ public final class SubscriberSession implements AutoCloseable {
     private static void renewIfEmpty(
             SubscribedTable target, List<ColumnDescriptor> columns, SchemaTransaction changes) {
         TableDescriptor table = target.in(changes.known());
-        if (SchemaLoads.isLoadable(table.withoutDefaultsOf(columns), changes.known(), true)
+        if (SchemaLoads.isLoadable(table.withoutDefaultsOf(columns), true)
                 && table.indexes().stream().allMatch(IndexDescriptor::isValid)
                 && isEmpty(table, changes)) {
             changes.lock(DdlLock.ALTER, table);

@@ -152,16 +152,13 @@ final class ChangedTables {
         inputs.or(Exprs.slots(value));
         String sql = column.defaultSql();
         if (!column.isHidden() && References.namesRoutine(sql)) {
-            Trees.walk(
-                    Parser.parseExpression(Objects.requireNonNull(sql)),
-                    node -> {
-                        if (node instanceof Expression.ColumnReference name) {
-                            ColumnDescriptor input = table.column(name.last());
-                            if (input != null) {
-                                inputs.set(table.positionOf(input.id()));
-                            }
-                        }
-                    });
+            Expression text = Parser.parseExpression(Objects.requireNonNull(sql));
+            for (String name : Trees.columnNames(text)) {
+                ColumnDescriptor input = table.column(name);
+                if (input != null) {
+                    inputs.set(table.positionOf(input.id()));
+                }
+            }
         }
         return inputs.stream().boxed().toList();
     }

@@ -121,11 +121,7 @@ public final class Policies {
     }
 
     private static boolean hasSubquery(StoredQuery stored) {
-        boolean[] found = new boolean[1];
-        Trees.walk(
-                PolicyConditions.condition(parse(stored)),
-                node -> found[0] |= node instanceof Query);
-        return found[0];
+        return Trees.anyMatch(PolicyConditions.condition(parse(stored)), Query.class::isInstance);
     }
 
     private static Query parse(StoredQuery stored) {

@@ -153,15 +153,14 @@ public final class Inlining {
                                 null,
                                 List.of(),
                                 select.position()));
-        boolean[] isPlain = {bare.equals(query)};
-        Trees.walk(
-                item,
-                node ->
-                        isPlain[0] &=
-                                !(node instanceof Query
+        boolean expands =
+                Trees.anyMatch(
+                        item,
+                        node ->
+                                node instanceof Query
                                         || node instanceof Expression.Star
-                                        || node instanceof Expression.Accessor.AllFields));
-        return isPlain[0] ? item.expression() : null;
+                                        || node instanceof Expression.Accessor.AllFields);
+        return bare.equals(query) && !expands ? item.expression() : null;
     }
 
     private static boolean isEquivalent(Expr body, Expr.Call call) {

@@ -270,15 +270,9 @@ public final class Binding {
             return false;
         }
         Variables.Variable named = variables.find(List.of(name), false);
-        boolean[] found = new boolean[1];
-        Trees.walk(
-                root,
-                node ->
-                        found[0] |=
-                                named != null
-                                        && node instanceof Expression.Parameter numbered
-                                        && named.equals(variables.find(numbered.number())));
-        return found[0];
+        return named != null
+                && Trees.findAll(root, Expression.Parameter.class).stream()
+                        .anyMatch(each -> named.equals(variables.find(each.number())));
     }
 
     public boolean mayLackSystemColumn() {

@@ -71,14 +71,7 @@ public final class SystemColumns {
     }
 
     static boolean hasReference(Node root, Predicate<Expression.ColumnReference> matches) {
-        boolean[] found = new boolean[1];
-        Trees.walk(
-                root,
-                node ->
-                        found[0] |=
-                                node instanceof Expression.ColumnReference column
-                                        && matches.test(column));
-        return found[0];
+        return Trees.findAll(root, Expression.ColumnReference.class).stream().anyMatch(matches);
     }
 
     /// `xmax` in the RETURNING list of an INSERT: 0 for a new row. For a row that ON CONFLICT DO UPDATE

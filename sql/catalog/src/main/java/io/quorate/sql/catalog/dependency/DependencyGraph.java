@@ -19,7 +19,6 @@ import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.catalog.reference.Reference.Target;
 import io.quorate.sql.catalog.reference.Reference.Type;
 import io.quorate.sql.parse.Parser;
-import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.build.Trees;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -233,19 +232,12 @@ public final class DependencyGraph {
     /// The columns of its own table that an expression uses.
     public static List<CommentTarget> columns(Reference.Columns target, TableDescriptor table) {
         List<CommentTarget> columns = new ArrayList<>();
-        Trees.walk(
-                Parser.parseExpression(target.expression()),
-                node -> {
-                    ColumnDescriptor column =
-                            node instanceof Expression.ColumnReference name
-                                    ? table.column(name.last())
-                                    : null;
-                    if (column != null) {
-                        columns.add(
-                                new CommentTarget(
-                                        CommentTarget.RELATION, table.oid(), column.id()));
-                    }
-                });
+        for (String name : Trees.columnNames(Parser.parseExpression(target.expression()))) {
+            ColumnDescriptor column = table.column(name);
+            if (column != null) {
+                columns.add(new CommentTarget(CommentTarget.RELATION, table.oid(), column.id()));
+            }
+        }
         return columns.isEmpty() && target.orTable() ? List.of(table.address()) : columns;
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.sql.catalog.dependency;
 
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CatalogObject;
-import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Use;
@@ -70,19 +69,11 @@ public final class Uses {
     }
 
     /// Whether a default, check, generated column or index of a table calls a user's function.
-    public static boolean callRoutine(TableDescriptor table, Schema schema) {
+    public static boolean callRoutine(TableDescriptor table) {
         return Stream.concat(
                         table.columns().stream().map(ColumnDescriptor::defaultSql),
                         table.checks().stream().map(CheckDescriptor::expressionSql))
-                .anyMatch(expression -> callRoutine(expression, schema));
-    }
-
-    /// Whether a stored expression calls a user's function or operator.
-    public static boolean callRoutine(@Nullable String expression, Schema schema) {
-        return of(expression, schema).stream()
-                .anyMatch(use ->
-                        schema.routine(use.object()) != null
-                                || schema.object(use.object()) instanceof OperatorDescriptor);
+                .anyMatch(References::namesRoutine);
     }
 
     /// Returns a bound body with statements whose range tables have changed.

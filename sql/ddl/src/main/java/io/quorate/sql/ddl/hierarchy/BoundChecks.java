@@ -15,7 +15,6 @@ import io.quorate.sql.catalog.part.Partitioning.Bound;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.optimize.range.CheckedPartitions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
@@ -110,7 +109,7 @@ final class BoundChecks {
             return null;
         }
         Expression condition = session.definitions().parseStored(String.join(" AND ", conditions));
-        Set<String> columns = StoredExpressions.columns(condition);
+        Set<String> columns = Trees.columnNames(condition);
         return new CheckDescriptor(
                 session.changes().newId(),
                 new ObjectNames(schema)

@@ -17,7 +17,6 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.feed.log.Layout;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
@@ -120,14 +119,10 @@ record PublishedTables(DdlSession session) {
 
     /// A filter runs when the log is read, so it must depend on nothing that a schema change could take away.
     private String filter(Expression where, TableDescriptor table) {
-        Trees.walk(
-                where,
-                node -> {
-                    if (node instanceof Query) {
-                        throw invalidFilter(
-                                "Only columns, constants, built-in operators, built-in data types, built-in collations, and immutable built-in functions are allowed.");
-                    }
-                });
+        if (Trees.anyMatch(where, Query.class::isInstance)) {
+            throw invalidFilter(
+                    "Only columns, constants, built-in operators, built-in data types, built-in collations, and immutable built-in functions are allowed.");
+        }
         String sql = session.definitions().rowFilter(where, table);
         Expr bound = session.definitions().bindCheck(sql, table);
         if (Exprs.callsRoutine(bound) || !Exprs.isImmutable(bound)) {
@@ -142,7 +137,7 @@ record PublishedTables(DdlSession session) {
 
     private static List<Integer> columnsOf(String filter, TableDescriptor table) {
         List<Integer> ids = new ArrayList<>();
-        for (String name : StoredExpressions.columns(Parser.parseExpression(filter))) {
+        for (String name : Trees.columnNames(Parser.parseExpression(filter))) {
             ColumnDescriptor column = column(name, table);
             if (column.domain() != 0
                     || column.type().oid() >= Layout.FIRST_DESCRIBED_OID

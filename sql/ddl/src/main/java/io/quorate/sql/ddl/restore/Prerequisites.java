@@ -37,7 +37,6 @@ import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.parse.Parser;
-import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.textsearch.Dictionary;
 import java.util.ArrayDeque;
@@ -232,13 +231,7 @@ final class Prerequisites {
     private void refuseCapture(RoutineDescriptor.Standard body) {
         Set<String> names = new HashSet<>();
         for (String text : body.texts()) {
-            Trees.walk(
-                    Parser.parseStatement(text),
-                    node -> {
-                        if (node instanceof Expression.ColumnReference column) {
-                            names.add(column.last());
-                        }
-                    });
+            names.addAll(Trees.columnNames(Parser.parseStatement(text)));
         }
         for (RoutineDescriptor.Use use : body.uses()) {
             Relation old = past.relation(use.object());

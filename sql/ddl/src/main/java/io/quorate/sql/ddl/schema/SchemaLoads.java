@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.schema;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
@@ -82,7 +81,7 @@ public final class SchemaLoads {
                         && (created.contains(table.oid())
                                 || emptied.contains(table.primary().storage()));
         return isUnseen
-                && isLoadable(table, changes.known(), isReplica)
+                && isLoadable(table, isReplica)
                 && !changes.keepsSnapshot()
                 && Keys.ofTable(table).stream().noneMatch(changes.transaction()::hasTouched)
                 && table.secondary().stream().noneMatch(index -> needsQueue(table, index));
@@ -104,10 +103,10 @@ public final class SchemaLoads {
     }
 
     /// Whether the table's definition allows a bulk load.
-    public static boolean isLoadable(TableDescriptor table, Schema schema, boolean isReplica) {
+    public static boolean isLoadable(TableDescriptor table, boolean isReplica) {
         return !table.isPartitioned()
                 && table.isCheckedByItself(isReplica)
-                && !Uses.callRoutine(table, schema);
+                && !Uses.callRoutine(table);
     }
 
     /// [Places][StoragePlacement] the new storage of a table that is about to be written, and that

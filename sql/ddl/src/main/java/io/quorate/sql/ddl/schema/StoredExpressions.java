@@ -8,10 +8,7 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.print.AstPrinter;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The columns that stored expressions name, and expressions on their way to being stored.
@@ -60,39 +57,20 @@ public final class StoredExpressions {
         return column.withDefault(session.definitions().column(expression, column, table));
     }
 
-    /// The columns that an expression names, each once.
-    public static Set<String> columns(Expression expression) {
-        Set<String> names = new LinkedHashSet<>();
-        Trees.walk(
-                expression,
-                node -> {
-                    if (node instanceof Expression.ColumnReference column) {
-                        names.add(column.last());
-                    }
-                });
-        return names;
-    }
-
     /// Whether an expression is nothing but a column.
     public static boolean isColumn(String sql) {
         return Parser.parseExpression(sql) instanceof Expression.ColumnReference;
     }
 
     public static boolean namesColumn(String sql, String column) {
-        return columns(Parser.parseExpression(sql)).contains(column);
+        return Trees.columnNames(Parser.parseExpression(sql)).contains(column);
     }
 
     /// Whether a bound expression reads the whole row of its table.
     public static boolean readsOwnRow(String sql) {
-        List<BoundSql.OwnRow> found = new ArrayList<>();
-        Trees.walk(
+        return Trees.anyMatch(
                 Parser.parseExpression(sql),
-                node -> {
-                    if (BoundSql.read(node) instanceof BoundSql.OwnRow row) {
-                        found.add(row);
-                    }
-                });
-        return !found.isEmpty();
+                node -> BoundSql.read(node) instanceof BoundSql.OwnRow);
     }
 
     public static String withColumnRenamed(String sql, String from, String to) {

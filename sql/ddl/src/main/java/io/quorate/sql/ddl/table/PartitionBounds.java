@@ -16,12 +16,12 @@ import io.quorate.sql.catalog.part.Partitioning.Strategy;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
 import io.quorate.sql.parse.ast.TableStatement.PartitionBound;
 import io.quorate.sql.parse.ast.TableStatement.PartitionBy;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.ExtensionTypes;
@@ -118,7 +118,7 @@ public final class PartitionBounds {
         if (element.operatorClass() != null) {
             throw DdlErrors.unsupported("an operator class in PARTITION BY", element.position());
         }
-        for (String name : StoredExpressions.columns(element.expression())) {
+        for (String name : Trees.columnNames(element.expression())) {
             ColumnDescriptor column = table.column(name);
             if (column == null) {
                 boolean alone = element.expression() instanceof Expression.ColumnReference;
@@ -136,7 +136,7 @@ public final class PartitionBounds {
                         .withDetail("Column \"" + name + "\" is a generated column.");
             }
         }
-        if (StoredExpressions.columns(element.expression()).isEmpty()) {
+        if (Trees.columnNames(element.expression()).isEmpty()) {
             throw invalid("cannot use constant expression as partition key");
         }
         SqlType type = session.typeOfIndexed(element.expression(), false, table);
@@ -359,7 +359,7 @@ public final class PartitionBounds {
     }
 
     private @Nullable String value(Expression written, int key) {
-        if (!StoredExpressions.columns(written).isEmpty()) {
+        if (!Trees.columnNames(written).isEmpty()) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "cannot use column reference in partition bound expression")

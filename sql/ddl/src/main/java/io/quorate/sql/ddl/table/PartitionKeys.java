@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.Partitioning.Partition;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.build.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -72,7 +73,7 @@ public final class PartitionKeys {
                                     kind
                                             + " constraints cannot be used when partition keys include expressions.");
                 }
-                if (!columns.containsAll(StoredExpressions.columns(Parser.parseExpression(key)))) {
+                if (!columns.containsAll(Trees.columnNames(Parser.parseExpression(key)))) {
                     throw new QuorateException(
                                     ErrorCode.FEATURE_NOT_SUPPORTED,
                                     "unique constraint on partitioned table must include all partitioning"
@@ -82,8 +83,7 @@ public final class PartitionKeys {
                                             .formatted(
                                                     kind,
                                                     table,
-                                                    StoredExpressions.columns(
-                                                                    Parser.parseExpression(key))
+                                                    Trees.columnNames(Parser.parseExpression(key))
                                                             .iterator()
                                                             .next()));
                 }

@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.build.Trees;
@@ -102,26 +101,22 @@ final class RetypedExpressions {
     }
 
     private boolean readsChangedColumn(Expression stored) {
-        boolean[] found = {false};
-        Trees.walk(
+        return Trees.anyMatch(
                 stored,
                 node ->
-                        found[0] |=
-                                node instanceof Expression.ColumnReference column
-                                        ? before.column(column.last()) == null
-                                                || !Objects.equals(
-                                                        before.column(column.last()),
-                                                        after.column(column.last()))
-                                        : node instanceof Expression.Star
-                                                || BoundSql.read(node) instanceof BoundSql.OwnRow);
-        return found[0];
+                        node instanceof Expression.ColumnReference column
+                                ? before.column(column.last()) == null
+                                        || !Objects.equals(
+                                                before.column(column.last()),
+                                                after.column(column.last()))
+                                : node instanceof Expression.Star
+                                        || BoundSql.read(node) instanceof BoundSql.OwnRow);
     }
 
     /// Empty unless the expression reads a changed column. Leaves out the cast of a column to its new type.
     private Map<Node, SqlType> oldCasts(Expression expression) {
         Map<Node, SqlType> casts = new IdentityHashMap<>();
-        if (StoredExpressions.columns(expression).stream()
-                .allMatch(name -> newType(name) == null)) {
+        if (Trees.columnNames(expression).stream().allMatch(name -> newType(name) == null)) {
             return casts;
         }
         ImplicitCasts old = binder.implicitCasts(expression, before);

@@ -32,6 +32,7 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.value.Datums;
@@ -628,7 +629,7 @@ public final class TableBuilder {
 
     /// A check is named after its column if it has just one, wherever it stands.
     private String checkName(PendingCheck check, TableDescriptor table) {
-        Set<String> named = StoredExpressions.columns(check.condition());
+        Set<String> named = Trees.columnNames(check.condition());
         return defaultName(named.size() == 1 ? named.iterator().next() : "", "check", table);
     }
 

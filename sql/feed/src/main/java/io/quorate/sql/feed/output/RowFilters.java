@@ -9,12 +9,12 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TableDraft;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.feed.log.Layout;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.ValueEncoding;
@@ -30,7 +30,7 @@ public record RowFilters(
         Binder binder, Planner planner, Supplier<Schema> schema, ExecutionContext context) {
     /// A test of logged rows. The filter is computed as a hidden column of a table with the logged columns.
     Predicate<List<@Nullable ByteSlice>> compile(String filter, Layout.Table logged) {
-        Set<String> used = StoredExpressions.columns(Parser.parseExpression(filter));
+        Set<String> used = Trees.columnNames(Parser.parseExpression(filter));
         List<Layout.Column> inputs =
                 logged.columns().stream().filter(column -> used.contains(column.name())).toList();
         List<ColumnDescriptor> columns = new ArrayList<>();

@@ -1,13 +1,17 @@
 package io.quorate.sql.parse.ast.build;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.parse.ast.Expression.ColumnReference;
 import io.quorate.sql.parse.ast.Node;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +75,24 @@ public final class Trees {
                     visitor.accept(node);
                     return node;
                 });
+    }
+
+    /// Lists the nodes of one class, in the order of [#walk].
+    public static <T extends Node> List<T> findAll(Node root, Class<T> kind) {
+        List<Node> nodes = new ArrayList<>();
+        walk(root, nodes::add);
+        return nodes.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    public static boolean anyMatch(Node root, Predicate<Node> test) {
+        return findAll(root, Node.class).stream().anyMatch(test);
+    }
+
+    /// Lists the columns that a tree names, each once and without its qualifier.
+    public static Set<String> columnNames(Node root) {
+        Set<String> names = new LinkedHashSet<>();
+        findAll(root, ColumnReference.class).forEach(column -> names.add(column.last()));
+        return names;
     }
 
     private static @Nullable Object rewriteValue(
