@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.hierarchy.Parentage;
-import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.region.ReferenceOption;
 import io.quorate.sql.ddl.region.TableReplicas;
@@ -81,11 +80,6 @@ final class CreateTable {
             throw new QuorateException(
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "ON COMMIT can only be used on temporary tables");
-        }
-        if (statement.partitionOf() != null) {
-            PartitionUpgrade.run(
-                    Relations.find(statement.partitionOf().parent(), session), session);
-            schema = changes.known();
         }
         Parentage parentage = new Parentage(indexes, session);
         List<TableDescriptor> parents = parentage.parentsOf(statement, schemaName);

@@ -10,7 +10,6 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.hierarchy.TreeAlterations;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
-import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -53,7 +52,6 @@ public final class DdlExecutor {
             Ownership.change(statement.kind(), statement.name(), change.owner(), session);
             return;
         }
-        SharedPartitions.beforeAlter(statement, session);
         if (statement.actions().getFirst() instanceof AlterAction.AttachIndex attach) {
             new TreeIndexes(indexes, session).attach(statement.name(), attach.index());
             return;
@@ -166,7 +164,6 @@ public final class DdlExecutor {
             TableStatement.AlterTable statement,
             AlterAction.DetachPartition detach,
             DdlSession session) {
-        SharedPartitions.beforeAlter(statement, session);
         if (Relations.find(statement.name(), session) instanceof TableDescriptor table
                 && table.isPartitioned()) {
             return new Parentage(indexes, session).detachConcurrently(table, detach);

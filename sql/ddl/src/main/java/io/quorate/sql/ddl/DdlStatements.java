@@ -21,7 +21,6 @@ import io.quorate.sql.ddl.resolve.CrossDatabaseNames;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.LaterNames;
 import io.quorate.sql.ddl.resolve.ObjectNames;
-import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.role.LargeObjectChanges;
 import io.quorate.sql.ddl.role.Ownership;
@@ -174,7 +173,6 @@ public final class DdlStatements {
                 yield "DROP TRIGGER";
             }
             case ObjectStatement.CreatePolicy create -> {
-                PartitionUpgrade.run(Relations.find(create.table(), session), session);
                 new PolicyChanges(session).create(create);
                 yield "CREATE POLICY";
             }

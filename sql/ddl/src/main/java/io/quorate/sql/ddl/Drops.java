@@ -14,7 +14,6 @@ import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.drop.ObjectDescriptions;
-import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -60,11 +59,7 @@ final class Drops {
     /// Drops objects with their dependents.
     static void drop(List<CommentTarget> named, boolean cascades, DdlSession session) {
 
-        Cascade cascade = new Cascade(named, session);
-        if (SharedPartitions.beforeDrop(cascade.found(), session)) {
-            cascade = new Cascade(named, session);
-        }
-        cascade.drop(cascades);
+        new Cascade(named, session).drop(cascades);
     }
 
     private @Nullable CommentTarget find(QualifiedName name) {

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
-import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
@@ -31,7 +30,6 @@ public final class IndexStatements {
     /// @param isOnline whether to add the index empty, as the first step of a concurrent build
     /// @return the index if that build has to follow
     public @Nullable Target create(TableStatement.CreateIndex statement, boolean isOnline) {
-        SharedPartitions.beforeChangeOf(statement.table(), session);
         TableDescriptor table = Relations.requireTable(statement.table(), session);
         if (statement.ifNotExists()) {
             if (isOnline) {

@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
@@ -100,18 +99,7 @@ public final class Namespaces {
         }
         changes.lock(DdlLock.ALTER, tablesIn(found, locked));
         for (TableDescriptor table : tablesIn(found, changes.known())) {
-            Partitioning parts = table.partitioning();
-            changes.put(
-                    table.change()
-                            .schema(table.schema().equals(from) ? to : table.schema())
-                            .partitioning(
-                                    parts == null
-                                            ? null
-                                            : parts.mapPartitions(each ->
-                                                    each.schema().equals(from)
-                                                            ? each.withName(to, each.name())
-                                                            : each))
-                            .build());
+            changes.put(table.change().schema(to).build());
         }
         for (CatalogObject.InSchema member :
                 changes.known().referrersOf(found, CatalogObject.InSchema.class)) {
@@ -125,14 +113,10 @@ public final class Namespaces {
         changes.put(new NamespaceDescriptor(found.oid(), to));
     }
 
-    /// The tables that are in a schema or have a partition there.
     private static List<TableDescriptor> tablesIn(NamespaceDescriptor found, Schema schema) {
         String namespace = found.name();
         return schema.referrersOf(found, TableDescriptor.class).stream()
-                .filter(table ->
-                        table.schema().equals(namespace)
-                                || TablePart.of(table).stream()
-                                        .anyMatch(part -> part.schema().equals(namespace)))
+                .filter(table -> table.schema().equals(namespace))
                 .toList();
     }
 

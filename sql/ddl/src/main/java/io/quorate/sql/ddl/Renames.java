@@ -53,7 +53,7 @@ final class Renames {
 
     /// The kind that a statement calls a relation by.
     static ObjectKind kindOf(Relation relation) {
-        if (relation.stored() instanceof TableDescriptor table) {
+        if (relation instanceof TableDescriptor table) {
             return table.query() == null ? ObjectKind.TABLE : ObjectKind.MATERIALIZED_VIEW;
         }
         return ObjectKind.VIEW;

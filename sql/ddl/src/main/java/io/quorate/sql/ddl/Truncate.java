@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.publication.ConvertedRoots;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -28,7 +27,6 @@ public final class Truncate {
     /// @param followsKeys false for a subscription, which checks the foreign keys itself
     public static void run(
             ObjectStatement.Truncate statement, boolean followsKeys, DdlSession session) {
-        statement.tables().forEach(each -> SharedPartitions.beforeChangeOf(each.name(), session));
         Map<Long, TableDescriptor> targets = new LinkedHashMap<>();
         for (TableExpression.TableReference reference : statement.tables()) {
             Relation found = Relations.find(reference.name(), session);

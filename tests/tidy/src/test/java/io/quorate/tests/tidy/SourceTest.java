@@ -24,61 +24,6 @@ class SourceTest {
 
     private static final Pattern QUOTED_TYPE = Pattern.compile("`([A-Z][A-Za-z]+)`");
 
-    /// The only classes outside `ddl.legacy` that may tell partitions in shared storage from tables. The list must not grow.
-    private static final Set<String> SHARED_STORAGE_HOOKS =
-            Set.of(
-                    // The stored form.
-                    "TablePart",
-                    "TableDescriptor",
-                    "TableDraft",
-                    "Relation",
-                    "Schema",
-                    "SchemaIndex",
-                    "TableReferences",
-                    "Derived",
-                    "DescriptorCodec",
-                    "CatalogVersions",
-                    "CatalogDiff",
-                    // Reading, writing and listing.
-                    "Partitions",
-                    "FromBinder",
-                    "Targets",
-                    "ViewTargets",
-                    "TemporaryQueries",
-                    "RowWriter",
-                    "CopyStatements",
-                    "ListedTable",
-                    "PartitionFamily",
-                    // DDL that keeps their names and keys, or refuses them.
-                    "ColumnChanges",
-                    "DefinitionUpgrade",
-                    "Namespaces",
-                    "NotNullNames",
-                    "ObjectRestore",
-                    "PartitionKeys",
-                    "ForeignKeys",
-                    "PolicyChanges",
-                    "Relations",
-                    "Recomputation",
-                    "RestoredReplication",
-                    "TriggerRules");
-
-    @Test
-    void partitionsInSharedStorageStayInTheirPackage() {
-        Set<String> hooks = new TreeSet<>();
-        Pattern oldForm =
-                Pattern.compile("\\bTablePart\\b|\\.partitioning\\(\\)|::partitioning\\b");
-        for (Path file : Code.sources()) {
-            String path = file.toString();
-            if (path.contains("/src/main/")
-                    && !path.contains("/ddl/legacy/")
-                    && oldForm.matcher(Code.read(file)).find()) {
-                hooks.add(String.valueOf(file.getFileName()).replace(".java", ""));
-            }
-        }
-        assertThat(hooks).containsExactlyInAnyOrderElementsOf(SHARED_STORAGE_HOOKS);
-    }
-
     @Test
     void noFileIsTooLong() throws IOException {
         List<String> wrong = new ArrayList<>();

@@ -66,11 +66,6 @@ public final class Cascade {
         new Cascade(List.of(address), session).drop(cascade);
     }
 
-    /// All that goes, each before its dependents.
-    public Set<CommentTarget> found() {
-        return causes.reversed().keySet();
-    }
-
     /// Checks, locks and removes.
     public void drop(boolean cascade) {
         check(cascade);

@@ -28,9 +28,6 @@ final class ParentRules {
                     ErrorCode.UNDEFINED_TABLE,
                     "relation \"" + String.join(".", name.parts()) + "\" does not exist");
         }
-        if (found.isSharedPartition()) {
-            throw wrongType("cannot inherit from partition \"%s\"".formatted(found.name()));
-        }
         if (!(found instanceof TableDescriptor table) || table.query() != null) {
             throw wrongType("\"%s\" is not a table".formatted(found.name()));
         }

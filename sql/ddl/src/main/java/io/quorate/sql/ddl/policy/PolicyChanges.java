@@ -200,8 +200,6 @@ public final class PolicyChanges {
         if (changes.temporary().has(table)) {
             throw DdlErrors.unsupported("row-level security on a temporary table", position);
         }
-        Check.that(
-                table.partitioning() == null, "its partitions have been given their own storage");
         return table;
     }
 

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.publication;
 
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Publication;
-import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Replication.Identity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -105,9 +104,7 @@ public final class ConvertedRoots {
     }
 
     private static boolean belongsTo(TableDescriptor root, long partition, Schema schema) {
-        Relation found = schema.relation(partition);
-        return found != null
-                && found.stored() instanceof TableDescriptor table
+        return schema.relation(partition) instanceof TableDescriptor table
                 && Hierarchy.lineage(table, schema).stream()
                         .anyMatch(above -> above.oid() == root.oid());
     }

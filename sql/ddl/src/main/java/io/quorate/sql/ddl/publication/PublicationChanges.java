@@ -55,12 +55,6 @@ public record PublicationChanges(DdlSession session) {
                     ErrorCode.PROGRAM_LIMIT_EXCEEDED,
                     "a database can have at most " + PUBLICATIONS_MAX + " publications");
         }
-        if (!schema().tablesWithParts().isEmpty()) {
-            throw new QuorateException(
-                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "the database has partitions in the form of an earlier release")
-                    .withHint("Run ADMIN UPGRADE PARTITIONS first.");
-        }
         Publication empty =
                 new Publication(
                         session.newId(),

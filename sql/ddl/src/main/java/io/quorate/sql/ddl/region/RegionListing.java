@@ -73,7 +73,7 @@ public final class RegionListing {
         }
         CatalogPlacement placement = new CatalogPlacement(schema.catalog());
         RegionSlices slices =
-                of != null && of.stored() instanceof TableDescriptor table
+                of instanceof TableDescriptor table
                         ? RegionSlices.read(
                                 placement.groupsOf(Hierarchy.withPartitions(table, schema)),
                                 regions)
@@ -105,7 +105,7 @@ public final class RegionListing {
         if (of == null) {
             return List.of(KeyRange.ALL);
         }
-        if (!(of.stored() instanceof TableDescriptor table)) {
+        if (!(of instanceof TableDescriptor table)) {
             throw new QuorateException(
                     ErrorCode.WRONG_OBJECT_TYPE, "\"" + of.name() + "\" is not a table");
         }

@@ -82,8 +82,7 @@ public final class Relations {
     /// The rows that a table stores itself, for a statement inside a schema change.
     public static TableExpression.TableReference ownRows(
             TableDescriptor table, @Nullable String alias) {
-        return Statements.table(
-                Statements.name(table.schema(), table.name()), table.partitioning() == null, alias);
+        return Statements.table(Statements.name(table.schema(), table.name()), true, alias);
     }
 
     /// Its rows with those of its partitions, but not of its inheritors.

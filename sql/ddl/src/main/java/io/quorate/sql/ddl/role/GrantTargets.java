@@ -108,9 +108,6 @@ final class GrantTargets {
                     ErrorCode.INVALID_GRANT_OPERATION,
                     "column privileges are only valid for relations");
         }
-        if (relation.isSharedPartition()) {
-            throw DdlErrors.unsupported("a privilege on columns of a partition", name.position());
-        }
         int column = Acls.column(relation, name.text());
         if (column == 0) {
             throw new QuorateException(

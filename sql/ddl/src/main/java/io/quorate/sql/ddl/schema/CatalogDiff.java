@@ -19,7 +19,6 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.Subscription;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.dependency.Computation;
@@ -27,7 +26,6 @@ import io.quorate.sql.catalog.dependency.DefinitionFingerprint;
 import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.CommentTarget;
-import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
@@ -462,14 +460,6 @@ final class CatalogDiff {
                 .forEach(index -> add(traits, index.oid(), table.schema(), index.name()));
         for (PolicyDescriptor policy : table.rowSecurity().policies()) {
             policy.roles().forEach(role -> depend(traits, role));
-        }
-        for (TablePart part : TablePart.of(table)) {
-            add(traits, part.oid(), part.schema(), part.name());
-            for (PartitionIndex index : part.partition().indexes()) {
-                if (index instanceof PartitionIndex.Inherited named) {
-                    add(traits, named.oid(), part.schema(), named.name());
-                }
-            }
         }
         return traits;
     }

@@ -73,7 +73,6 @@ public record NotNullNames(SchemaTransaction changes) {
             Set<String> declared,
             Set<String> noInherit,
             Map<String, String> written) {
-        refuseSharedPartitions(table);
         table.inheritance().parents().forEach(this::update);
         Schema schema = schemaWith(table.oid());
         List<ColumnDescriptor> columns =
@@ -170,18 +169,6 @@ public record NotNullNames(SchemaTransaction changes) {
                             notNull.noInherit()
                                     ? "Replace it with a CHECK constraint."
                                     : "Validate or drop it first.");
-        }
-    }
-
-    /// Such partitions have no descriptors to hold their constraints.
-    private static void refuseSharedPartitions(TableDescriptor table) {
-        if (table.partitioning() != null) {
-            throw new QuorateException(
-                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "the partitions of table \"%s\" have the format of an earlier release"
-                                    .formatted(table.name()))
-                    .withHint(
-                            "Run ADMIN UPGRADE PARTITIONS in a database with POSTGRES_VERSION 15 first.");
         }
     }
 

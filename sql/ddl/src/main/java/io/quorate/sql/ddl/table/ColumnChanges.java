@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
-import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -181,13 +180,6 @@ public final class ColumnChanges {
                         table.inheritance()
                                 .mapKeys(
                                         key -> StoredExpressions.withColumnRenamed(key, from, to)));
-        Partitioning parts = table.partitioning();
-        if (parts != null) {
-            table =
-                    table.withPartitioning(
-                            parts.mapKeys(
-                                    key -> StoredExpressions.withColumnRenamed(key, from, to)));
-        }
         replace(
                 table.withChecks(checks).withColumns(columns, table.nextColumnId()),
                 column.withName(to),

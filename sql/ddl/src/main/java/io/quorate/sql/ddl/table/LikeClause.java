@@ -11,7 +11,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TableDraft;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
@@ -52,11 +51,7 @@ public final class LikeClause {
         QualifiedName name = clause.table();
         Relation found = schema.find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
         if (found != null) {
-            session.changes().lock(DdlLock.KEEP_DEFINITION, found.stored().oid());
-        }
-        if (found != null && found.stored() instanceof TableDescriptor table) {
-            source = ListedTable.subtree(schema, table, found.oid()).getFirst().table();
-        } else if (found != null) {
+            session.changes().lock(DdlLock.KEEP_DEFINITION, found);
             source = found;
         } else if (UserTypes.find(name, schema, session)
                 instanceof TypeDescriptor.CompositeType type) {

@@ -4,17 +4,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.catalog.part.Inheritance;
-import io.quorate.sql.catalog.part.Partitioning;
-import io.quorate.sql.catalog.part.Partitioning.Partition;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.build.Trees;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// What a partition key demands of the unique indexes and the columns of its table.
 public final class PartitionKeys {
@@ -23,14 +18,8 @@ public final class PartitionKeys {
     /// 0A000 for a unique index that does not tell in which partition a row is, as each of them would have
     /// one of its own in PostgreSQL.
     public static void checkKeys(TableDescriptor table) {
-        Partitioning parts = table.partitioning();
-        Set<Long> ofPartitions =
-                parts == null ? Set.of() : Partitioning.ownIndexes(parts.partitions().stream());
         table.indexes().stream()
-                .filter(index ->
-                        index.isDistinct()
-                                && !index.columnIds().isEmpty()
-                                && !ofPartitions.contains(index.oid()))
+                .filter(index -> index.isDistinct() && !index.columnIds().isEmpty())
                 .forEach(index -> checkIndex(index, table));
     }
 
@@ -44,54 +33,28 @@ public final class PartitionKeys {
     }
 
     public static void checkKey(TableDescriptor table, String kind, List<String> columns) {
-        Inheritance.Key key = table.inheritance().key();
-        checkKey(
-                key == null
-                        ? table.partitioning()
-                        : new Partitioning(key.strategy(), key.keys(), List.of()),
-                table.name(),
-                kind,
-                columns);
-    }
-
-    public static void checkKey(
-            @Nullable Partitioning parts, String table, String kind, List<String> columns) {
-        List<Partitioning> open = new ArrayList<>();
-        if (parts != null) {
-            open.add(parts);
-        }
-        while (!open.isEmpty()) {
-            Partitioning next = open.removeLast();
-            for (String key : next.keys()) {
-                if (!StoredExpressions.isColumn(key)) {
-                    throw new QuorateException(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "unsupported "
-                                            + kind
-                                            + " constraint with partition key definition")
-                            .withDetail(
-                                    kind
-                                            + " constraints cannot be used when partition keys include expressions.");
-                }
-                if (!columns.containsAll(Trees.columnNames(Parser.parseExpression(key)))) {
-                    throw new QuorateException(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "unique constraint on partitioned table must include all partitioning"
-                                            + " columns")
-                            .withDetail(
-                                    "%s constraint on table \"%s\" lacks column \"%s\" which is part of the partition key."
-                                            .formatted(
-                                                    kind,
-                                                    table,
-                                                    Trees.columnNames(Parser.parseExpression(key))
-                                                            .iterator()
-                                                            .next()));
-                }
+        for (String key : table.inheritance().keys()) {
+            if (!StoredExpressions.isColumn(key)) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "unsupported " + kind + " constraint with partition key definition")
+                        .withDetail(
+                                kind
+                                        + " constraints cannot be used when partition keys include expressions.");
             }
-            for (Partition partition : next.partitions()) {
-                if (partition.parts() != null) {
-                    open.add(partition.parts());
-                }
+            if (!columns.containsAll(Trees.columnNames(Parser.parseExpression(key)))) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "unique constraint on partitioned table must include all partitioning"
+                                        + " columns")
+                        .withDetail(
+                                "%s constraint on table \"%s\" lacks column \"%s\" which is part of the partition key."
+                                        .formatted(
+                                                kind,
+                                                table.name(),
+                                                Trees.columnNames(Parser.parseExpression(key))
+                                                        .iterator()
+                                                        .next()));
             }
         }
     }

@@ -11,7 +11,6 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Timing;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateTrigger;
@@ -56,11 +55,7 @@ final class TriggerRules {
             }
             return;
         }
-        if (!(relation instanceof TableDescriptor table) || table.partitioning() != null) {
-            throw DdlErrors.unsupported(
-                    "a trigger on partitions that an older release stored",
-                    create.table().position());
-        }
+        TableDescriptor table = (TableDescriptor) relation;
         if (table.query() != null) {
             throw new QuorateException(
                             ErrorCode.WRONG_OBJECT_TYPE,
