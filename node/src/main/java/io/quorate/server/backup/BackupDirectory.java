@@ -44,10 +44,12 @@ final class BackupDirectory {
     }
 
     /// Begins the folder of a new backup.
-    BackupFiles create(boolean isFull, long id, BackupFormat format, RandomSource random)
-            throws IOException {
+    BackupFiles create(boolean isFull, long id, RandomSource random) throws IOException {
         return new BackupFiles(
-                storage, storage.create(isFull, id), format, location.keys().newCipher(random));
+                storage,
+                storage.create(isFull, id),
+                BackupFormat.INDEXED,
+                location.keys().newCipher(random));
     }
 
     /// Throws if another backup may have deleted files of this one.

@@ -5,7 +5,6 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.format.BackupFiles;
-import io.quorate.server.backup.format.BackupFormat;
 import io.quorate.server.backup.format.Block;
 import io.quorate.server.backup.format.Manifest;
 import io.quorate.server.backup.format.StoredBackup;
@@ -153,12 +152,7 @@ public final class BackupJob {
             throws IOException {
         long id = random | 1;
         isResumable &= runner.isDistributed();
-        BackupFiles files =
-                directory.create(
-                        parent == null,
-                        id,
-                        runner.isUpgraded() ? BackupFormat.INDEXED : BackupFormat.FLAT,
-                        context.random());
+        BackupFiles files = directory.create(parent == null, id, context.random());
         return complete(
                 service, files, id, parent, keepHistory, () -> begin(service, files, id, parent));
     }

@@ -5,7 +5,6 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.server.backup.format.BackupFiles;
-import io.quorate.server.backup.format.BackupFormat;
 import io.quorate.server.backup.format.Block;
 import io.quorate.server.backup.format.IndexWriter;
 import io.quorate.server.backup.format.Manifest;
@@ -41,7 +40,6 @@ final class Exporter {
     private final Deque<BackupService.Span> spans;
     private final NavigableMap<Integer, ExportState.Lane> window = new TreeMap<>();
     private int lanesBegun;
-    private int lastFlatFile;
 
     /// @param boundaries of the regions. They may split and merge later: a query continues across their ends
     Exporter(
@@ -106,9 +104,8 @@ final class Exporter {
             progress.add(1, 0);
             return;
         }
-        int number = files.format() == BackupFormat.FLAT ? ++lastFlatFile : lane.number();
         runner.submit(
-                new ExportTask(files.reference(), number, lane.queries()),
+                new ExportTask(files.reference(), lane.number(), lane.queries()),
                 output -> {
                     ExportTask.Exported exported = Codecs.decode(ExportTask.OUTPUT, output);
                     progress.add(0, Block.Totals.of(exported.blocks()).versions());

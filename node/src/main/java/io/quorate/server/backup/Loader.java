@@ -21,10 +21,8 @@ import java.util.function.Consumer;
 final class Loader {
     private static final long CHECKPOINT_NANOS = 2_000_000_000L;
 
-    /// A request as a multiple of the page size: 4 MiB where regions make a file of it, and 512 KiB in older releases.
+    /// The size of a request as a multiple of the page size. A region makes a file of these 4 MiB.
     private static final int FILE_PAGES = 16;
-
-    private static final int BATCH_PAGES = 2;
 
     private final JobContext context;
     private final TaskRunner runner;
@@ -152,10 +150,6 @@ final class Loader {
                                         Block.meeting(backup.manifest().blocks(), range)))
                         .toList();
         return new LoadTask(
-                target,
-                sources,
-                range,
-                indexes.around(range),
-                (runner.isUpgraded() ? FILE_PAGES : BATCH_PAGES) * context.pageBytes());
+                target, sources, range, indexes.around(range), FILE_PAGES * context.pageBytes());
     }
 }

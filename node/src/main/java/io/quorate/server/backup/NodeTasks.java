@@ -172,7 +172,7 @@ public final class NodeTasks {
             if (task instanceof ExportTask export) {
                 if (export.backup().format() != BackupFormat.INDEXED) {
                     throw new QuorateException(
-                            ErrorCode.PROTOCOL_VIOLATION, "only its driver writes a flat backup");
+                            ErrorCode.PROTOCOL_VIOLATION, "a flat backup cannot be written");
                 }
                 if (!export.backup().folder().equals(markedFolder)) {
                     opened.storage().read(opened.open(export.backup()).folder(), ExportTask.MARKER);

@@ -109,9 +109,7 @@ public final class RestoreJob {
                                 + "; the cluster refuses SQL connections until this is finished");
         try {
             JobControl.Restored from =
-                    runner.isUpgraded()
-                            ? link.control().advanceRestore(point, JobControl.Restored.NOTHING)
-                            : JobControl.Restored.NOTHING;
+                    link.control().advanceRestore(point, JobControl.Restored.NOTHING);
             if (from.records() > 0) {
                 context.output()
                         .accept(
@@ -119,9 +117,7 @@ public final class RestoreJob {
                                         Locale.ROOT, "resuming after %,d records", from.records()));
             }
             Consumer<JobControl.Restored> checkpoint =
-                    runner.isUpgraded()
-                            ? restored -> link.control().advanceRestore(point, restored)
-                            : _ -> {};
+                    restored -> link.control().advanceRestore(point, restored);
             long records =
                     new Loader(context, runner, chain.backups(), new RestoredIndexes(prefixes))
                             .run(new LoadTask.Target(point, null), from, checkpoint);

@@ -44,9 +44,6 @@ final class TaskRunner implements AutoCloseable {
     private long doneByNodes;
     private boolean hasWarned;
 
-    /// Whether cluster version 4 was active when the job began.
-    private boolean isUpgraded;
-
     private record Listing(ClusterLink link, long driver, JobSpec.Kind kind, String description) {}
 
     interface Body<T> {
@@ -60,7 +57,7 @@ final class TaskRunner implements AutoCloseable {
         progress = new Progress(context, "starting", 0);
     }
 
-    /// Runs the body as a job of the cluster, if the cluster's release has jobs.
+    /// Runs the body as a job of the cluster.
     ///
     /// @param driver a random number
     <T> T asJob(ClusterLink link, long driver, JobSpec.Kind kind, String description, Body<T> body)
@@ -68,7 +65,6 @@ final class TaskRunner implements AutoCloseable {
         listing = new Listing(link, driver, kind, description);
         try {
             exchange();
-            isUpgraded = status != null && status.isUpgraded();
             T result = body.run();
             end(null);
 
@@ -92,12 +88,8 @@ final class TaskRunner implements AutoCloseable {
         local.close();
     }
 
-    boolean isUpgraded() {
-        return isUpgraded;
-    }
-
     boolean isDistributed() {
-        return isUpgraded && storage.isRemote();
+        return storage.isRemote();
     }
 
     /// Begins the next phase of the job.
@@ -161,12 +153,6 @@ final class TaskRunner implements AutoCloseable {
         JobControl.Status now;
         try {
             now = listing.link().control().exchange(update(listing));
-        } catch (QuorateException refused) {
-            if (refused.code() != ErrorCode.PROTOCOL_VIOLATION || isUpgraded) {
-                throw refused;
-            }
-            // The answer of a release without jobs.
-            return;
         } finally {
             exchangedNanos = context.clock().nanos();
         }

@@ -27,6 +27,7 @@ import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,13 +42,8 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Encryption and retention, on backups that are written without a cluster.
-@ParameterizedClass
-@EnumSource(BackupFormat.class)
 @Scaled
 final class StoredBackupsTest {
     private static final String OLD_KEY = "0f".repeat(32);
@@ -59,7 +55,6 @@ final class StoredBackupsTest {
     private final MachineRandom random = new MachineRandom();
     private long lastId;
     private long cluster = OWN;
-    @Parameter BackupFormat format;
 
     @Test
     void aBackupWithoutAClockHistoryRestoresOnlyToItsOwnTime() throws IOException {
@@ -98,13 +93,11 @@ final class StoredBackupsTest {
     @Test
     void equalPagesAreStoredDifferentlyAndDecryptOnlyInTheirPlace() throws IOException {
         BackupDirectory directory = new BackupDirectory(location(OLD_KEY));
-        BackupFiles one = directory.create(true, 1, format, random);
-        // In an indexed backup, the other file is that of a repeated task.
-        BackupFiles again =
-                format == BackupFormat.FLAT ? directory.create(true, 1, format, random) : one;
+        BackupFiles one = directory.create(true, 1, random);
         DataFile first = newFile(one, 1);
         DataFile second = newFile(one, 2);
-        DataFile other = newFile(again, 1);
+        // The file of a repeated task.
+        DataFile other = newFile(one, 1);
         ByteSlice page = ByteSlice.utf8(ROW);
         ByteSlice stored = first.encrypt(5, page);
         assertThat(
@@ -118,8 +111,7 @@ final class StoredBackupsTest {
         assertThat(second.decrypt(5, stored)).isNull();
         assertThat(first.decrypt(6, stored)).isNull();
         assertThat(other.decrypt(5, stored)).isNull();
-        assertThat(Envelope.seal(one, page, random))
-                .isNotEqualTo(Envelope.seal(again, page, random));
+        assertThat(Envelope.seal(one, page, random)).isNotEqualTo(Envelope.seal(one, page, random));
     }
 
     @Test
@@ -127,7 +119,7 @@ final class StoredBackupsTest {
         StoredBackup backup = write(location(), null, 1, 96);
         assertThat(keysOf(backup)).hasSize(96).isSorted();
         assertThat(backup.manifest().totals().versions()).isEqualTo(96);
-        assertThat(backup.manifest().blocks()).hasSize(format == BackupFormat.FLAT ? 96 : 2);
+        assertThat(backup.manifest().blocks()).hasSize(2);
         KeyRange key = KeyRange.prefix(ByteSlice.utf8(ROW + 150));
         List<Block> read = new ArrayList<>();
         BlockCursor blocks =
@@ -138,13 +130,21 @@ final class StoredBackupsTest {
                         read::add);
         assertThat(blocks.next().first()).isEqualTo(key.start());
         assertThat(blocks.next()).isNull();
-        assertThat(read).hasSize(format == BackupFormat.FLAT ? 0 : 3);
+        assertThat(read).hasSize(3);
     }
 
     @Test
-    void aChainMixesFormats() throws IOException {
-        StoredBackup full = write(location(OLD_KEY), null, 1, 9);
-        format = format == BackupFormat.FLAT ? BackupFormat.INDEXED : BackupFormat.FLAT;
+    void aChainContinuesAnEncryptedFlatBackup() throws IOException {
+        Path folder = Files.createDirectory(root.resolve("000001-full"));
+        for (String name : List.of("manifest", "000001.data", "000004.data", "000007.data")) {
+            try (InputStream recorded = getClass().getResourceAsStream("/flat-backup/" + name)) {
+                Files.copy(recorded, folder.resolve(name));
+            }
+        }
+        StoredBackup full = location(OLD_KEY).open(location().storage().folders().getFirst());
+        assertThat(full.manifest().format()).isEqualTo(BackupFormat.FLAT);
+        assertThat(keysOf(full)).hasSize(9).isSorted();
+        lastId = full.manifest().id();
         write(location(OLD_KEY), full, 2, 2);
         BackupDirectory.Chain chain = new BackupDirectory(location(OLD_KEY)).latest();
         List<PageReader> readers = new ArrayList<>();
@@ -247,7 +247,6 @@ final class StoredBackupsTest {
         StoredBackup forgotten = write(location(), null, 3, 0);
         StoredBackup remembered = write(location, forgotten, 4, 0);
         write(location, remembered, 5, 0);
-        format = BackupFormat.INDEXED;
         cluster = OWN + 1;
         write(location, null, 6, 0);
         cluster = OWN;
@@ -293,8 +292,7 @@ final class StoredBackupsTest {
 
     private StoredBackup write(BackupLocation location, StoredBackup parent, int minute, int pages)
             throws IOException {
-        BackupFiles files =
-                new BackupDirectory(location).create(parent == null, ++lastId, format, random);
+        BackupFiles files = new BackupDirectory(location).create(parent == null, ++lastId, random);
         Timestamp at = Timestamp.of(60_000L * minute, 0);
         IndexWriter index = new IndexWriter(files, 4, List.of(), random);
         for (int first = 0; first < pages; first += 3) {
@@ -309,7 +307,7 @@ final class StoredBackupsTest {
         return StoredBackup.finish(
                 files,
                 new Manifest(
-                        format,
+                        BackupFormat.INDEXED,
                         lastId,
                         parent == null ? 0 : parent.manifest().id(),
                         parent == null ? at : parent.manifest().at(),

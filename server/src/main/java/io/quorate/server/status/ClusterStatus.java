@@ -2,11 +2,6 @@ package io.quorate.server.status;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.common.env.NodeId;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.raftstore.internal.NodeHealth.State;
-import io.quorate.raftstore.internal.health.HealthFacts;
-import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.raftstore.internal.health.HealthReport;
 import io.quorate.raftstore.internal.health.HealthReport.Level;
 import java.sql.Connection;
@@ -16,12 +11,11 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The results of SHOW NODES and SHOW HEALTH. An older release has fewer columns.
+/// The results of SHOW NODES and SHOW HEALTH.
 ///
 /// @param nodes each by column name, in the order of the columns
 public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthReport health) {
@@ -34,36 +28,10 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
     public static ClusterStatus read(Connection connection) throws SQLException {
         // In this order, the table of a cluster that has just become healthy shows it so.
         HealthReport health = readHealth(connection);
-        List<Map<String, @Nullable Object>> nodes = readNodes(connection);
-        return health == null ? ofNodes(nodes) : new ClusterStatus(nodes, health);
+        return new ClusterStatus(readNodes(connection), health);
     }
 
-    /// Judges the rows of a node that has no SHOW HEALTH. They name no full disk and no replicas.
-    static ClusterStatus ofNodes(List<Map<String, @Nullable Object>> nodes) {
-        List<HealthFacts.Member> members = new ArrayList<>();
-        for (Map<String, @Nullable Object> row : nodes) {
-            if (row.get("liveness") instanceof String liveness) {
-                members.add(
-                        new HealthFacts.Member(
-                                new NodeId(count(row, "node")),
-                                text("zone", row.get("zone")),
-                                State.valueOf(liveness.toUpperCase(Locale.ROOT)),
-                                false,
-                                items(row.get("broken_links"), ",").stream()
-                                        .map(peer -> new NodeId(Integer.parseInt(peer)))
-                                        .toList(),
-                                count(row, "under_replicated"),
-                                count(row, "unavailable"),
-                                null,
-                                items(row.get(PROBLEMS), "; ")));
-            }
-        }
-        return new ClusterStatus(
-                nodes, new HealthJudgement(new HealthFacts(members, false)).report());
-    }
-
-    /// Returns null if the node runs 0.5.0 or earlier, and so takes HEALTH for an unknown setting.
-    private static @Nullable HealthReport readHealth(Connection connection) throws SQLException {
+    private static HealthReport readHealth(Connection connection) throws SQLException {
         List<HealthReport.Row> all = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SHOW HEALTH")) {
@@ -75,11 +43,6 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
                                 rows.getString("verdict"),
                                 rows.getString("detail")));
             }
-        } catch (SQLException failure) {
-            if (ErrorCode.UNDEFINED_OBJECT.sqlState().equals(failure.getSQLState())) {
-                return null;
-            }
-            throw failure;
         }
         return HealthReport.ofRows(all);
     }

@@ -3,15 +3,20 @@ package io.quorate.server.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.internal.NodeHealth.State;
+import io.quorate.raftstore.internal.health.HealthFacts;
+import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.raftstore.internal.health.HealthReport.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// The rows of a node that has no SHOW HEALTH get the same judgement.
+/// What `quorate status` makes of the nodes and their health.
 class ClusterStatusTest {
     @Test
     void theWorstFactDecides() {
@@ -76,10 +81,35 @@ class ClusterStatusTest {
     }
 
     private static ClusterStatus reread(ClusterStatus changed) {
-        return ClusterStatus.ofNodes(changed.nodes());
+        return judged(changed.nodes());
     }
 
-    /// With only the columns that every release has.
+    /// Derives the health from the rows, as a node derives both from the same facts.
+    private static ClusterStatus judged(List<Map<String, @Nullable Object>> nodes) {
+        List<HealthFacts.Member> members = new ArrayList<>();
+        for (Map<String, @Nullable Object> row : nodes) {
+            if (row.get("liveness") instanceof String liveness) {
+                members.add(
+                        new HealthFacts.Member(
+                                new NodeId((int) row.get("node")),
+                                (String) row.getOrDefault("zone", ""),
+                                State.valueOf(liveness.toUpperCase(Locale.ROOT)),
+                                false,
+                                row.get("broken_links") instanceof String peer
+                                        ? List.of(new NodeId(Integer.parseInt(peer)))
+                                        : List.of(),
+                                (int) row.getOrDefault("under_replicated", 0),
+                                (int) row.getOrDefault("unavailable", 0),
+                                null,
+                                row.get("problems") instanceof String problems
+                                        ? List.of(problems.split("; "))
+                                        : List.of()));
+            }
+        }
+        return new ClusterStatus(
+                nodes, new HealthJudgement(new HealthFacts(members, false)).report());
+    }
+
     private static ClusterStatus of(String... states) {
         List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
         for (String state : states) {
@@ -89,6 +119,6 @@ class ClusterStatusTest {
             node.put("cluster_version", 2);
             nodes.add(node);
         }
-        return ClusterStatus.ofNodes(nodes);
+        return judged(nodes);
     }
 }

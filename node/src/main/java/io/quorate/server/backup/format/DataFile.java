@@ -41,12 +41,7 @@ public final class DataFile {
     }
 
     /// A file that nobody else writes. Its key depends on its name, which therefore must never repeat.
-    ///
-    /// @param number in a flat backup, positive and given only once
     static DataFile create(BackupFiles backup, int number, RandomSource source) {
-        if (backup.format() == BackupFormat.FLAT) {
-            return new DataFile(backup, flatName(number));
-        }
         byte[] random = new byte[RANDOM_BYTES];
         source.nextSecret(random);
         return new DataFile(

@@ -21,14 +21,13 @@ public record Envelope(ByteSlice content, @Nullable BackupCipher cipher) {
     /// Stands for the file in its nonce. Data files count from 1.
     private static final int NUMBER = 0;
 
-    /// The bytes to store. Call it once for a flat backup; an indexed one gets a new salt each time.
+    /// Returns the bytes to store. An encrypted file gets a new salt each time.
     public static ByteSlice seal(BackupFiles backup, ByteSlice content, RandomSource random) {
         BackupCipher cipher = backup.cipher();
         if (cipher == null) {
             return withChecksum(content);
         }
-        BackupCipher own =
-                backup.format() == BackupFormat.FLAT ? cipher : cipher.withNewSalt(random);
+        BackupCipher own = cipher.withNewSalt(random);
         return withChecksum(
                 ENCRYPTED
                         .concat(own.header())

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Builds a backup's index from the bottom up. It holds fewer than `fanout` blocks of each level, and stores the others.
-/// A flat backup has no index, so all its blocks stay roots.
 public final class IndexWriter {
     private final BackupFiles backup;
     private final int fanout;
@@ -26,8 +25,7 @@ public final class IndexWriter {
     /// @param block follows all earlier ones in key order
     public void add(Block block) throws IOException {
         roots.add(block);
-        while (backup.format() == BackupFormat.INDEXED
-                && roots.size() >= fanout
+        while (roots.size() >= fanout
                 && roots.get(roots.size() - fanout).level() == roots.getLast().level()) {
             List<Block> full = roots.subList(roots.size() - fanout, roots.size());
             Block parent = PageWriter.writeIndex(backup, full, random);

@@ -1,6 +1,7 @@
 package io.quorate.server.backup.format;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
@@ -51,19 +52,6 @@ public record Manifest(
             int versions,
             ByteSlice first,
             ByteSlice last) {
-        static FlatBlock of(Block page) {
-            int number = Integer.parseInt(page.file().substring(0, page.file().indexOf('.')));
-            return new FlatBlock(
-                    number,
-                    page.offset(),
-                    page.storedBytes(),
-                    page.checksum(),
-                    page.totals().pageBytesMax(),
-                    (int) page.totals().versions(),
-                    page.first(),
-                    page.last());
-        }
-
         Block block() {
             return new Block(
                     DataFile.flatName(file).intern(),
@@ -90,7 +78,9 @@ public record Manifest(
                         Codecs.list(
                                 Codecs.mapped(
                                         Codecs.of(FlatBlock.class),
-                                        FlatBlock::of,
+                                        _ -> {
+                                            throw Check.unreachable("a flat backup is only read");
+                                        },
                                         FlatBlock::block)));
     }
 
@@ -111,11 +101,7 @@ public record Manifest(
     }
 
     ByteSlice encode() {
-        int version =
-                switch (format) {
-                    case FLAT -> clocks == null ? 1 : 2;
-                    case INDEXED -> cluster == 0 ? 3 : 4;
-                };
+        int version = cluster == 0 ? 3 : 4;
         ByteWriter out = new ByteWriter();
         out.putRaw(MAGIC);
         out.putByte(version);

@@ -11,7 +11,6 @@ import io.quorate.region.internal.SizeLimits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.Deflater;
 
 /// Collects one [DataFile] in memory and stores it with one request, which can be repeated.
 public final class PageWriter {
@@ -20,7 +19,7 @@ public final class PageWriter {
     private final ByteWriter bytes = new ByteWriter();
     private final List<Block> pages = new ArrayList<>();
 
-    /// @param number begins the file's name. In a flat backup it is positive and given only once
+    /// @param number begins the file's name
     public PageWriter(BackupFiles backup, int number, RandomSource random) {
         this.backup = backup;
         file = DataFile.create(backup, number, random);
@@ -46,11 +45,7 @@ public final class PageWriter {
             versions++;
         }
         int offset = bytes.length();
-        ByteSlice stored =
-                append(
-                        backup.format() == BackupFormat.FLAT
-                                ? deflate(page.bytes())
-                                : BlockCompression.compress(page.bytes()));
+        ByteSlice stored = append(BlockCompression.compress(page.bytes()));
         int length = page.bytes().length();
         Block.Totals totals = new Block.Totals(versions, stored.length(), length, length);
         pages.add(
@@ -71,8 +66,7 @@ public final class PageWriter {
         if (pages.isEmpty()) {
             return List.of();
         }
-        List<Block> entries =
-                backup.format() == BackupFormat.FLAT ? pages : List.of(addIndex(pages));
+        List<Block> entries = List.of(addIndex(pages));
         store();
         return entries;
     }
@@ -103,18 +97,5 @@ public final class PageWriter {
                         backup.folder(),
                         file.name(),
                         ByteSlice.wrap(bytes.backingArray(), 0, bytes.length()));
-    }
-
-    private static ByteSlice deflate(ByteSlice page) {
-        try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
-            deflater.setInput(page.asByteBuffer());
-            deflater.finish();
-            ByteWriter compressed = new ByteWriter();
-            byte[] chunk = new byte[16 << 10];
-            while (!deflater.finished()) {
-                compressed.putRaw(chunk, 0, deflater.deflate(chunk));
-            }
-            return compressed.intoSlice();
-        }
     }
 }

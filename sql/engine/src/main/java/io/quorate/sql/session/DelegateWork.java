@@ -27,7 +27,6 @@ import io.quorate.sql.session.forward.KeyLeaders;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.forward.RowBytes;
 import io.quorate.sql.session.overload.SessionClaim;
-import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.Fact;
 import io.quorate.sql.session.runner.Forwarding;
@@ -242,7 +241,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
     private Result endUtility(Call call, int rowCount, ByteSlice rows) {
         requireTransferable();
         ByteSlice changes = endStatement(call, !transactions.deferred().isEmpty());
-        return new Result(0, rowCount, rows, ByteSlice.EMPTY, changes, CustomRuns.NONE, null);
+        return new Result(0, rowCount, rows, ByteSlice.EMPTY, changes, false, null);
     }
 
     private Result runPlanned(Call call) {
@@ -257,7 +256,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
                         values,
                         meter);
         statement.noteIf(hasLockedNothing, Fact.HAS_FRESH_TIMESTAMP);
-        CustomRuns customRunsBefore = handle.choice().customRuns();
+        long customRunsBefore = handle.choice().customRuns();
         CompiledPlan plan = statement.planFor(session.schema());
         RowBytes rows =
                 new RowBytes(requireTypes(RowBytes.typesOf(plan.physical()), call.columnTypes()));
@@ -295,7 +294,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
                 rows.bytes(),
                 checks,
                 changes,
-                handle.choice().customRuns().since(customRunsBefore),
+                handle.choice().customRuns() > customRunsBefore,
                 explain == null
                         ? null
                         : PlanReport.of(

@@ -20,7 +20,7 @@ final class StatementWire {
     /// @param reset the entries to remove; null to list all instead
     record Request(@Nullable StatementKey reset) {}
 
-    /// @param work one for each of the totals; null from a node of 0.5.0 that has yet to learn of cluster version 5
+    /// @param work one for each of the totals; nullable only because it is [Added]
     record Reply(
             List<StatementTotals> totals, @Added(1) @Nullable List<StatementTotals.Work> work) {
         static Reply of(List<StatementTotals> totals) {

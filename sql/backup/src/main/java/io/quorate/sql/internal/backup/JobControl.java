@@ -53,7 +53,7 @@ public interface JobControl {
     record Assignment(long id, @Nullable ByteSlice key, ByteSlice input) {}
 
     /// @param job changes if the job was started again, which loses the tasks of earlier updates
-    /// @param isUpgraded whether cluster version 4 is active
+    /// @param isUpgraded always true; the `quorate backup` of release 0.7.0 reads it
     /// @param slots about how many tasks the cluster runs at once
     /// @param cancellation the error message, after CANCEL JOB
     /// @param outputs by the ids of their tasks

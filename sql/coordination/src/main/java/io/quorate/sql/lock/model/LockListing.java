@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Who holds and awaits which locks, on one node or in the cluster.
 ///
-/// @param ids of the transactions that have asked for one, by their starts; null from a node of 0.5.0 that has yet to learn of
-///     cluster version 5
+/// @param ids of the transactions that have asked for one, by their starts. Every node sends
+///     them; the component is nullable only because it is [Added]
 public record LockListing(
         List<Lock> locks,
         List<Running> transactions,

@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
-import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
@@ -122,14 +121,14 @@ public sealed interface ForwardReply {
     /// @param rows as [RowBytes] writes them
     /// @param checks that a leaf has deferred
     /// @param changes that a leaf has made to published tables
-    /// @param customRuns this run, if it had a custom plan
+    /// @param hadCustomPlan whether this run had a plan for its values
     record Result(
             long affectedRows,
             int rowCount,
             ByteSlice rows,
             ByteSlice checks,
             ByteSlice changes,
-            CustomRuns customRuns,
+            boolean hadCustomPlan,
             @Nullable PlanReport report) {}
 
     /// An error with all that the client is told.

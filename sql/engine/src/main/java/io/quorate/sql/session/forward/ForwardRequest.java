@@ -5,7 +5,6 @@ import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.Tag;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.explain.PlanReport;
-import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
@@ -75,7 +74,6 @@ public record ForwardRequest(
     /// @param values as [RowBytes] writes them
     /// @param columnTypes the oids that the gateway expects
     /// @param nested what the gateway expects its routines to use
-    /// @param customRuns of the statement so far, which decide on its next plan
     public record Call(
             Kind kind,
             String sql,
@@ -83,8 +81,7 @@ public record ForwardRequest(
             ByteSlice values,
             List<@Fixed Integer> columnTypes,
             int rowsMax,
-            NestedTables nested,
-            CustomRuns customRuns) {}
+            NestedTables nested) {}
 
     public enum Kind {
         /// A query or a change of rows.

@@ -7,9 +7,7 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.session.forward.ForwardReply.Notices;
 import io.quorate.sql.session.forward.ForwardReply.Ran;
-import io.quorate.sql.session.forward.ForwardReply.Result;
 import io.quorate.sql.session.forward.ForwardRequest.Call;
-import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 
 /// The services of forwarding. Their names end in the release's newest cluster version, so no other
 /// release serves them, and each release may change their messages.
@@ -20,15 +18,7 @@ public final class ForwardWire {
     /// The most bytes of writes and locks in the leaf of a routine run, with those of its root.
     public static final int COMPLETE_LEAF_BYTES_MAX = 16 << 20;
 
-    // Most statements have no custom plan and no routine. Each of these then takes one byte.
-    private static final Codec<CustomRuns> CUSTOM_RUNS =
-            Codecs.tagged(CustomRuns.class)
-                    .with(
-                            1,
-                            CustomRuns.class,
-                            runs -> runs.count() != 0,
-                            Codecs.of(CustomRuns.class))
-                    .with(0, CustomRuns.class, Codecs.of((_, _) -> {}, _ -> CustomRuns.NONE));
+    // Most statements have no routine, which then takes one byte.
     private static final Codec<NestedTables> NESTED =
             Codecs.tagged(NestedTables.class)
                     .with(
@@ -38,12 +28,8 @@ public final class ForwardWire {
                             Codecs.of(NestedTables.class))
                     .with(0, NestedTables.class, Codecs.of((_, _) -> {}, _ -> NestedTables.NONE));
 
-    private static final Codec<Call> CALL =
-            Codecs.record(Call.class).with("nested", NESTED).with("customRuns", CUSTOM_RUNS);
-    private static final Codec<Result> RESULT =
-            Codecs.record(Result.class).with("customRuns", CUSTOM_RUNS);
-    private static final Codec<Ran> RAN =
-            Codecs.record(Ran.class).with("results", Codecs.list(RESULT)).with("nested", NESTED);
+    private static final Codec<Call> CALL = Codecs.record(Call.class).with("nested", NESTED);
+    private static final Codec<Ran> RAN = Codecs.record(Ran.class).with("nested", NESTED);
 
     /// A receipt holds a reply in this form too.
     public static final Codec<ForwardReply> REPLY =

@@ -50,8 +50,7 @@ public record Invocation(StatementHandle handle, @Nullable Object[] values, int 
                         encoded.bytes(),
                         RowBytes.oidsOf(columnsOf(plan)),
                         isQuery ? rowsMax : 0,
-                        nested,
-                        handle.choice().customRuns()),
+                        nested),
                 plan);
     }
 

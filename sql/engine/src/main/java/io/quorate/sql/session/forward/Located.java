@@ -28,7 +28,7 @@ record Located(Invocation invocation, CompiledPlan plan, @Nullable Home home, Ne
     }
 
     ForwardedResult resultOf(ForwardReply.Result result, NodeId ranOn) {
-        invocation.handle().choice().count(result.customRuns());
+        invocation.handle().choice().count(result.hadCustomPlan());
         return new ForwardedResult(
                 plan,
                 ranOn,

@@ -8,7 +8,6 @@ import io.quorate.sql.nested.PartSender;
 import io.quorate.sql.session.forward.ForwardRequest.Call;
 import io.quorate.sql.session.forward.ForwardRequest.Kind;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
-import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.runner.Fact;
 import io.quorate.sql.session.runner.Route;
 import io.quorate.sql.session.state.SessionScope;
@@ -104,9 +103,7 @@ final class ProcedureParts implements PartSender {
             return new Returned(false);
         }
         routines.countSend();
-        Call call =
-                new Call(
-                        Kind.PART, source, List.of(), state, List.of(), 0, tables, CustomRuns.NONE);
+        Call call = new Call(Kind.PART, source, List.of(), state, List.of(), 0, tables);
         Home target = Check.present(home, "a command has shown the leader");
         return switch (sender.sendOne(
                 new Candidate(call, null), session.schema(), route, target, null)) {

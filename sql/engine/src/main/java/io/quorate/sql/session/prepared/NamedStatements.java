@@ -89,7 +89,7 @@ public final class NamedStatements {
                                             : null,
                                     named.fromSql(),
                                     handle.choice().genericRuns(),
-                                    handle.choice().customRuns().count()));
+                                    handle.choice().customRuns()));
                 });
         return listed;
     }

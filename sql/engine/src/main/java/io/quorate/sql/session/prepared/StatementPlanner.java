@@ -42,7 +42,6 @@ import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.plancache.CachedPlan;
-import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.plancache.PlanSpace;
 import io.quorate.sql.session.plancache.RecordedNames;
 import io.quorate.sql.session.state.SessionScope;
@@ -187,11 +186,7 @@ public final class StatementPlanner {
     public CompiledPlan planOf(StatementHandle handle, @Nullable Object[] values, Schema schema) {
         CompiledPlan generic = authorize(genericPlanOf(handle, schema));
         ValuePlans.Chosen chosen = choose(generic, handle, values, () -> boundOf(handle, schema));
-        handle.choice()
-                .count(
-                        chosen.isCustom()
-                                ? new CustomRuns(1, chosen.plan().physical().planning().cost())
-                                : CustomRuns.NONE);
+        handle.choice().count(chosen.isCustom());
         return chosen.plan();
     }
 
