@@ -117,4 +117,9 @@ public final class CommandSessions {
                 .map(setting -> format.formatted(setting.getKey(), setting.getValue()))
                 .collect(Collectors.joining(separator));
     }
+
+    /// A JDBC URL as messages and logs may show it.
+    public static String shown(String jdbcUrl) {
+        return jdbcUrl.split("\\?", 2)[0];
+    }
 }

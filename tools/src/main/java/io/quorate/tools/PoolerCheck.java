@@ -26,7 +26,7 @@ final class PoolerCheck {
             for (int round = 0; round < ROUNDS; round++) {
                 if (processOf(connection) != process || processOf(other) == process) {
                     throw new SQLException(
-                            ConnectionUrl.shown(connection.getMetaData().getURL())
+                            CommandSessions.shown(connection.getMetaData().getURL())
                                             .replaceFirst("^jdbc:", "")
                                     + " leads to a connection pooler, which shares its sessions among clients. "
                                     + CommandSessions.POOLER_ADVICE,

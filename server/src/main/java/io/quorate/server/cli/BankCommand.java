@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.server.cli.admin.ConnectionUrl;
 import io.quorate.server.node.FaultInjectionMarker;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.PlantedFault;
@@ -12,6 +13,7 @@ import io.quorate.tools.bank.BankDemo;
 import io.quorate.tools.bank.DemoNodes;
 import io.quorate.tools.bank.LiveBank;
 import io.quorate.tools.bank.cluster.BankCluster;
+import io.quorate.tools.bank.cluster.JdbcUrls;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
@@ -175,7 +177,9 @@ final class BankCommand implements Callable<Integer> {
         }
         BankConfig config =
                 new BankConfig(
-                        url,
+                        url == null
+                                ? List.of()
+                                : ConnectionUrl.parse(url).jdbcOfEachHost("&" + JdbcUrls.TIMEOUTS),
                         data,
                         nodes,
                         Objects.requireNonNullElse(seconds, console ? 600 : 30),

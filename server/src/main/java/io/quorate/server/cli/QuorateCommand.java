@@ -8,7 +8,6 @@ import io.quorate.server.cli.admin.StandbyCommand;
 import io.quorate.server.cli.admin.StatusCommand;
 import io.quorate.server.cli.backup.BackupCommand;
 import io.quorate.server.cli.backup.RestoreCommand;
-import io.quorate.tools.slt.SltCommand;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.Map;

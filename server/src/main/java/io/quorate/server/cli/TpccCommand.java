@@ -1,6 +1,6 @@
 package io.quorate.server.cli;
 
-import io.quorate.tools.ConnectionUrl;
+import io.quorate.server.cli.admin.ConnectionUrl;
 import io.quorate.tools.tpcc.Conditions;
 import io.quorate.tools.tpcc.Driver;
 import io.quorate.tools.tpcc.Loader;
@@ -39,11 +39,7 @@ final class TpccCommand {
 
         /// One for each host.
         List<String> urls() {
-            return ConnectionUrl.parse(url).ofEachHost().stream()
-                    .map(one ->
-                            ConnectionUrl.completed(
-                                    one.toJdbc(ConnectionUrl.DEFAULT_NAME), System.getenv()))
-                    .toList();
+            return ConnectionUrl.parse(url).jdbcOfEachHost("");
         }
 
         PrintWriter out() {

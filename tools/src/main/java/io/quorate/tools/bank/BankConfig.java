@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What a run of the bank demo is asked to do.
 ///
-/// @param url JDBC URL of a cluster that already runs; null to start one
+/// @param urls a JDBC URL for each node of a cluster that already runs; empty to start one
 /// @param data where a cluster of the demo's own keeps its data; null for a temporary directory that
 ///     is deleted at the end
 /// @param outages for each kind to inflict, the seconds with all nodes up before each one
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param fault a rule that the demo's own cluster breaks on purpose, as `--break` names it
 /// @param console whether a web page shows the run and inflicts outages on request
 public record BankConfig(
-        @Nullable String url,
+        List<String> urls,
         @Nullable Path data,
         int nodes,
         int seconds,
@@ -37,16 +37,16 @@ public record BankConfig(
         require(accounts >= 2, "--accounts is at least 2: money moves between two");
         require(workers >= modes.size(), "--workers is at least one for each mode");
         require(
-                url == null || fault == null,
+                urls.isEmpty() || fault == null,
                 "--break builds nodes with a fault, so it cannot go with --url; leave out --url.");
         require(
-                !console || (url == null && nodes >= 3),
+                !console || (urls.isEmpty() && nodes >= 3),
                 "--console disrupts three or more nodes that the demo started itself, so it cannot go with --url or fewer --nodes.");
         for (Outage outage : Outage.values()) {
             if (outages.containsKey(outage)) {
                 require(outages.get(outage) > 0, outage.option + " is a number of seconds");
                 require(
-                        url == null,
+                        urls.isEmpty(),
                         outage.option
                                 + " acts on nodes that the demo started itself, so it cannot go with --url."
                                 + " Leave out --url, or stop the processes of that cluster by hand while the"

@@ -55,7 +55,7 @@ public final class BankDemo {
     /// Starts what is to be started, runs, judges, and says whether the books balance.
     public boolean run() {
         Path given = config.data();
-        if (given != null || config.url() != null) {
+        if (given != null || !config.urls().isEmpty()) {
             return runOn(given == null ? Path.of("") : given);
         }
         Path temporary = temporaryDirectory();
@@ -119,8 +119,8 @@ public final class BankDemo {
     }
 
     private BankCluster newCluster(Path data, @Nullable String fault) {
-        if (config.url() != null) {
-            return new OtherCluster(config.url());
+        if (!config.urls().isEmpty()) {
+            return new OtherCluster(config.urls());
         }
         if (config.hasProcesses()) {
             return new NodeProcesses(

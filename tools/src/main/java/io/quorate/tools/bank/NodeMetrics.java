@@ -1,7 +1,6 @@
 package io.quorate.tools.bank;
 
 import io.quorate.tools.CommandSessions;
-import io.quorate.tools.ConnectionUrl;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -35,7 +34,7 @@ final class NodeMetrics implements AutoCloseable {
         try {
             now = read();
         } catch (SQLException away) {
-            log.debug("no metrics url={}", ConnectionUrl.shown(url), away);
+            log.debug("no metrics url={}", CommandSessions.shown(url), away);
             close();
             return Map.of();
         }
@@ -80,7 +79,7 @@ final class NodeMetrics implements AutoCloseable {
         try {
             open.close();
         } catch (SQLException broken) {
-            log.debug("connection was broken url={}", ConnectionUrl.shown(url), broken);
+            log.debug("connection was broken url={}", CommandSessions.shown(url), broken);
         }
     }
 }

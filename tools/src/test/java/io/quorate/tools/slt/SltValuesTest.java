@@ -1,7 +1,6 @@
 package io.quorate.tools.slt;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -44,23 +43,5 @@ class SltValuesTest {
     void hashesAreMd5OverValuesWithLineBreaks() {
         assertThat(SltValues.hash(List.of("1", "2")))
                 .isEqualTo("2 values hashing to 6ddb4095eb719e2a9f0a3f95677d24e0");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "postgresql://bob@host:5433/db, jdbc:postgresql://host:5433/db?user=bob",
-        "postgres://host, jdbc:postgresql://host/quorate?user=quorate",
-        "postgresql://bob:x@a:1/d?ssl=true, jdbc:postgresql://a:1/d?user=bob&password=x&ssl=true",
-        "jdbc:postgresql://h/d, jdbc:postgresql://h/d",
-    })
-    void addressesOfBothSpellingsAreUnderstood(String url, String jdbc) {
-        assertThat(SltUrl.toJdbc(url)).isEqualTo(jdbc);
-    }
-
-    @Test
-    void otherAddressesAreRefused() {
-        assertThatThrownBy(() -> SltUrl.toJdbc("mysql://h/d"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("postgresql://user@host:port/db");
     }
 }

@@ -1,8 +1,8 @@
 package io.quorate.server.backup.storage;
 
+import io.quorate.tools.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -97,10 +97,11 @@ public final class S3Credentials implements S3Identity {
         if (bytes.length > FILE_BYTES_MAX) {
             throw new IllegalArgumentException(file + ": a credentials file has at most 64 KiB");
         }
-        boolean isUtf16 = bytes.length > 0 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
-        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                .replace("\ufeff", "")
-                .replace('\u00a0', ' ');
+        return switch (SavedText.decode(bytes)) {
+            case SavedText.Decoded(String text) -> text.replace('\u00a0', ' ');
+            case SavedText.Unreadable(int line, String reason) ->
+                    throw new IllegalArgumentException(file + ":" + line + ": " + reason);
+        };
     }
 
     @Override

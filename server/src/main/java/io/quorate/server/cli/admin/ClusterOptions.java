@@ -5,7 +5,6 @@ import io.quorate.server.security.NodeCertificates;
 import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.tools.CommandSessions;
-import io.quorate.tools.ConnectionUrl;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -78,11 +77,7 @@ public final class ClusterOptions {
 
     /// For a command that spreads its work over the nodes. Each URL holds the password.
     public List<String> urlOfEachNode() {
-        return ConnectionUrl.parse(url).ofEachHost().stream()
-                .map(node ->
-                        ConnectionUrl.completed(
-                                node.toJdbc(ConnectionUrl.DEFAULT_NAME), System.getenv()))
-                .toList();
+        return ConnectionUrl.parse(url).jdbcOfEachHost("");
     }
 
     /// The rows of SHOW NODES, each by column name; NULL is the empty string.

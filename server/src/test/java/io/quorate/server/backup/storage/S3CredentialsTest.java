@@ -51,6 +51,12 @@ final class S3CredentialsTest {
                 .hasMessageContaining("at most 64 KiB");
     }
 
+    @Test
+    void refusesMalformedBytesInsteadOfChangingASecret() {
+        assertThatThrownBy(() -> read("ID=id\nSECRET=caf\u00e9s", StandardCharsets.ISO_8859_1))
+                .hasMessageEndingWith("s3.env:2: this is not UTF-8 text; save the file as UTF-8");
+    }
+
     private String read(String text, Charset charset) throws IOException {
         Path file = directory.resolve("s3.env");
         Files.writeString(

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.testing.LongTier;
 import io.quorate.tools.slt.SltReport;
-import io.quorate.tools.slt.SltUrl;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -24,7 +23,7 @@ class PostgresqlOracleTest {
     @BeforeEach
     void startServer() throws IOException, InterruptedException {
         server = PostgresServer.start();
-        url = "postgresql://quorate@127.0.0.1:" + server.listen() + "/postgres";
+        url = "jdbc:postgresql://127.0.0.1:" + server.listen() + "/postgres?user=quorate";
     }
 
     @AfterEach
@@ -86,6 +85,6 @@ class PostgresqlOracleTest {
     }
 
     private Connection connect() throws SQLException {
-        return DriverManager.getConnection(SltUrl.toJdbc(url));
+        return DriverManager.getConnection(url);
     }
 }

@@ -1,10 +1,8 @@
 package io.quorate.tools.bank.cluster;
 
 import io.quorate.tools.CommandSessions;
-import io.quorate.tools.ConnectionUrl;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -16,7 +14,7 @@ public final class JdbcUrls {
     private static final String DATABASE = "quorate";
 
     /// A node that stopped answering without closing its connections is given up after these.
-    private static final String TIMEOUTS = "connectTimeout=2&socketTimeout=20&tcpKeepAlive=true";
+    public static final String TIMEOUTS = "connectTimeout=2&socketTimeout=20&tcpKeepAlive=true";
 
     private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -25,15 +23,6 @@ public final class JdbcUrls {
     public static String ofLoopbackPort(int port) {
         return "jdbc:postgresql://%s:%d/%s?user=quorate&%s"
                 .formatted(LOOPBACK, port, DATABASE, TIMEOUTS);
-    }
-
-    /// Takes a URL of several hosts apart.
-    static List<String> ofEachHost(String url) {
-        return ConnectionUrl.parse(url).ofEachHost().stream()
-                .map(one ->
-                        ConnectionUrl.completed(
-                                one.toJdbc(DATABASE) + "&" + TIMEOUTS, System.getenv()))
-                .toList();
     }
 
     /// Waits until the node behind the URL answers the query with at least one row. The query
@@ -58,13 +47,13 @@ public final class JdbcUrls {
                 last = notYet.getMessage();
                 if (String.valueOf(notYet.getSQLState()).matches("28...|08004")) {
                     throw new IllegalStateException(
-                            "cannot log in at " + ConnectionUrl.shown(url) + ": " + last, notYet);
+                            "cannot log in at " + CommandSessions.shown(url) + ": " + last, notYet);
                 }
             }
             LockSupport.parkNanos(PROBE_NANOS);
         }
         throw new IllegalStateException(
                 "no answer to \"%s\" from %s within %d s: %s"
-                        .formatted(query, ConnectionUrl.shown(url), withinSeconds, last));
+                        .formatted(query, CommandSessions.shown(url), withinSeconds, last));
     }
 }

@@ -2,20 +2,16 @@ package io.quorate.sql.internal.replication;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// The options of a libpq connection string or URI. Neither [#toString] nor an error shows a password. Errors therefore quote
 /// no input, since a misplaced space or quote turns a part of a password into something else.
@@ -92,10 +88,6 @@ public record ConnectionString(Map<String, String> options) {
     private static final Pattern PAIR =
             Pattern.compile(
                     "(?s)\\s*+(\\w++)\\s*+=\\s*+(?:'((?:[^'\\\\]++|\\\\.)*+)'|(?!')((?:[^\\s\\\\]++|\\\\.)*+))\\s*+");
-    private static final Pattern URI_PARTS =
-            Pattern.compile(
-                    "postgres(?:ql)?://(?:([^:@/?]*+)(?::([^@/]*+))?@)?([^@/?]*+)(?:/([^@?]*+))?(?:\\?(.*))?");
-    private static final Pattern ADDRESS = Pattern.compile("(?:\\[([^]]*+)]|([^:]*+))(?::(.*))?");
 
     public ConnectionString {
         options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
@@ -211,35 +203,22 @@ public record ConnectionString(Map<String, String> options) {
     }
 
     private static Map<String, String> ofUri(String text) {
-        Matcher uri = URI_PARTS.matcher(text);
-        if (!uri.matches()) {
-            throw invalid("the URI is malformed")
-                    .withHint("Percent-encode @, / and ? in its values.");
-        }
-        List<String> hosts = new ArrayList<>();
-        List<String> ports = new ArrayList<>();
-        for (String each : uri.group(3).split(",", -1)) {
-            Matcher address = ADDRESS.matcher(each);
-            if (!address.matches()) {
-                throw invalid("an address is malformed");
-            }
-            hosts.add(decoded(address.group(address.group(1) == null ? 2 : 1)));
-            ports.add(decoded(address.group(3)));
-        }
+        ConnectionUri uri = ConnectionUri.parse(text);
         Map<String, String> options = new LinkedHashMap<>();
-        options.put("host", String.join(",", hosts));
-        options.put("port", String.join(",", ports));
-        options.put("dbname", decoded(uri.group(4)));
-        options.put("user", decoded(uri.group(1)));
-        options.put("password", decoded(uri.group(2)));
-        for (String parameter : Objects.requireNonNullElse(uri.group(5), "").split("&", -1)) {
-            String[] parts = parameter.split("=", 2);
-            if (parameter.equals("ssl=true")) {
-                options.put("sslmode", "require");
-            } else if (parts.length == 2) {
-                put(options, decoded(parts[0]), decoded(parts[1]));
-            } else if (!parameter.isEmpty()) {
+        options.put("host", String.join(",", uri.hosts()));
+        options.put("port", String.join(",", uri.ports()));
+        options.put("dbname", uri.database());
+        options.put("user", uri.user());
+        options.put("password", uri.password());
+        for (ConnectionUri.Parameter parameter : uri.parameters()) {
+            String value = parameter.value();
+            if (value == null) {
                 throw invalid("a parameter of the URI has no value");
+            }
+            if (parameter.name().equals("ssl") && value.equals("true")) {
+                options.put("sslmode", "require");
+            } else {
+                put(options, parameter.name(), value);
             }
         }
         return options;
@@ -252,15 +231,6 @@ public record ConnectionString(Map<String, String> options) {
         } else {
             options.put(name, value);
         }
-    }
-
-    private static String decoded(@Nullable String part) {
-        if (part != null && part.matches("(?s).*%(?:00|(?!\\p{XDigit}{2})).*")) {
-            throw invalid("a percent sign is not followed by the code of a character");
-        }
-        return part == null
-                ? ""
-                : URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
     /// Returns the names of the supported options.
@@ -289,7 +259,7 @@ public record ConnectionString(Map<String, String> options) {
         }
     }
 
-    private static QuorateException invalid(String reason) {
+    static QuorateException invalid(String reason) {
         return new QuorateException(
                 ErrorCode.SYNTAX_ERROR, "invalid connection string syntax: " + reason);
     }

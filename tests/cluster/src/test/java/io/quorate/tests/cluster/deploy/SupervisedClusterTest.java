@@ -3,6 +3,7 @@ package io.quorate.tests.cluster.deploy;
 import static io.quorate.tests.cluster.deploy.Supervisor.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.cli.admin.ConnectionUrl;
 import io.quorate.testing.LongTier;
 import io.quorate.testing.Seeds;
 import io.quorate.tests.cluster.Await;
@@ -10,6 +11,7 @@ import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Subprocess;
 import io.quorate.tools.bank.BankConfig;
 import io.quorate.tools.bank.BankDemo;
+import io.quorate.tools.bank.cluster.JdbcUrls;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -93,7 +95,8 @@ final class SupervisedClusterTest {
     private void disturbUnderLoad(SplittableRandom random) throws IOException {
         BankConfig config =
                 new BankConfig(
-                        supervisor.url(NODES),
+                        ConnectionUrl.parse(supervisor.url(NODES))
+                                .jdbcOfEachHost("&" + JdbcUrls.TIMEOUTS),
                         null,
                         NODES.size(),
                         Integer.MAX_VALUE,

@@ -3,6 +3,7 @@ package io.quorate.tests.cluster.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.server.cli.admin.ConnectionUrl;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.Target;
 import io.quorate.server.security.CertificateAuthority;
@@ -11,7 +12,6 @@ import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
-import io.quorate.tools.ConnectionUrl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

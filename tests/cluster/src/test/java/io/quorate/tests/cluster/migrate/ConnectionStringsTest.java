@@ -3,6 +3,7 @@ package io.quorate.tests.cluster.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.server.cli.admin.ConnectionUrl;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.SqlClient;
 import io.quorate.server.migrate.side.Target;
@@ -12,7 +13,6 @@ import io.quorate.testing.LongTier;
 import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Subprocess;
-import io.quorate.tools.ConnectionUrl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.quorate.tests.cluster.migrate;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.server.cli.admin.ConnectionUrl;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Subprocess;
-import io.quorate.tools.ConnectionUrl;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,11 +3,11 @@ package io.quorate.tests.cluster.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.server.cli.admin.ConnectionUrl;
 import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Subprocess;
-import io.quorate.tools.ConnectionUrl;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Path;

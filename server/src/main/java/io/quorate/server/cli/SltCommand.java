@@ -1,14 +1,12 @@
-package io.quorate.tools.slt;
+package io.quorate.server.cli;
 
-import io.quorate.tools.ConnectionUrl;
+import io.quorate.server.cli.admin.ConnectionUrl;
+import io.quorate.tools.slt.SltRun;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,7 +20,7 @@ import picocli.CommandLine.Spec;
         name = "slt",
         description = "Runs sqllogictest files against a running server.",
         mixinStandardHelpOptions = true)
-public final class SltCommand implements Callable<Integer> {
+final class SltCommand implements Callable<Integer> {
     private static final int EXIT_FAILED = 1;
 
     @Option(
@@ -81,39 +79,24 @@ public final class SltCommand implements Callable<Integer> {
         if (connections < 1 || step < 1) {
             throw new IllegalStateException("--connections and --every are 1 or more");
         }
-        PrintWriter out = spec.commandLine().getOut();
-        SltSummary summary = new SltSummary();
-        SltJournal journal = new SltJournal(journalFile);
-        Map<String, SltResult> done = new HashMap<>();
-        journal.done().forEach(result -> done.put(result.report().file(), result));
-        try (SltSource source = new SltSource(paths)) {
-            List<SltSource.Script> open = new ArrayList<>();
-            int reused = 0;
-            for (SltSource.Script script : source.scripts(step)) {
-                SltResult result = done.get(script.name());
-                if (result == null) {
-                    open.add(script);
-                } else {
-                    summary.add(script.folder(), result);
-                    reused++;
-                }
-            }
-            if (reused > 0) {
-                out.printf(
-                        "The results of %,d files are from %s. Delete it to run them again.%n",
-                        reused, journalFile);
-            }
-            new SltCampaign(
-                            ConnectionUrl.completed(SltUrl.toJdbc(url), System.getenv()),
-                            failuresShown,
-                            splitSeed,
-                            journal,
-                            summary,
-                            open,
-                            out)
-                    .run(connections);
+        SltRun run =
+                new SltRun(
+                        ConnectionUrl.completed(jdbcUrl(url), System.getenv()),
+                        paths,
+                        step,
+                        connections,
+                        failuresShown,
+                        journalFile,
+                        splitSeed);
+        return run.run(spec.commandLine().getOut()) ? 0 : EXIT_FAILED;
+    }
+
+    /// Returns the URL in JDBC's form. Without a database, that is the user's name.
+    static String jdbcUrl(String url) {
+        if (url.startsWith("jdbc:postgresql:")) {
+            return url;
         }
-        summary.print(out);
-        return summary.allPassed() ? 0 : EXIT_FAILED;
+        ConnectionUrl parsed = ConnectionUrl.parse(url);
+        return parsed.toJdbc(parsed.user());
     }
 }
