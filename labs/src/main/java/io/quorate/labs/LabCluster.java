@@ -15,7 +15,6 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
@@ -188,11 +187,8 @@ final class LabCluster {
     private static void place(Node node) {
         NodeId id = node.env().node();
         node.raft()
-                .place(
-                        node.directory(),
-                        PlacementConfig.STANDARD,
-                        () -> ReplicaPolicy.DEFAULT,
-                        node.tso().registry()::drained);
+                .place(node.directory(), PlacementConfig.STANDARD, node.tso().registry()::drained);
+
         node.tso()
                 .registry()
                 .register(

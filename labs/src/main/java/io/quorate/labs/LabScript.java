@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One lab of `quorate lab`. The JVM needs `--add-opens java.base/java.lang=ALL-UNNAMED`.
@@ -32,7 +31,7 @@ public final class LabScript {
         void run(SimWorld world, Timeline timeline, boolean isRuleOff);
     }
 
-    LabScript(String id, String title, @Nullable String rule, Consumer<LabRun> steps) {
+    private LabScript(String id, String title, @Nullable String rule, Consumer<LabRun> steps) {
         this(id, title, rule, steps, false, false, null);
     }
 
@@ -58,47 +57,84 @@ public final class LabScript {
         return new LabScript(id, title, rule, steps, true, false, null);
     }
 
-    /// Every lab. A new one is listed here, since the released enum [Lab] cannot gain constants.
+    /// Every lab.
     public static List<LabScript> all() {
-        return Stream.concat(
-                        Stream.of(Lab.values()).map(Lab::script),
-                        Stream.of(
-                                new LabScript(
-                                        "slow-node",
-                                        "A leader is slow but not dead (gray failure)",
-                                        null,
-                                        SlowNodeLab::run),
-                                new LabScript(
-                                        "read-consistency",
-                                        "Linearizable against eventually consistent reads",
-                                        "A follower catches up with its leader before it serves a linearizable read.",
-                                        ReadConsistencyLab::run),
-                                new LabScript(
-                                        "corrupt-replica",
-                                        "Wrong bytes, checksums, and a node that lies (Byzantine fault)",
-                                        "The replicas of a region compare checksums of their data.",
-                                        CorruptReplicaLab::run),
-                                model(
-                                        "handshake",
-                                        "Why a handshake takes three messages",
-                                        "A server opens a connection only when the client has returned the server's new number.",
-                                        HandshakeLab::run),
-                                model(
-                                        "four-generals",
-                                        "Four generals outvote a traitor (Byzantine agreement)",
-                                        "The lieutenants tell each other their orders, and follow the majority.",
-                                        GeneralsLab::run),
-                                model(
-                                        "quorum-overwrite",
-                                        "An overwrite breaks quorums with R + W > N",
-                                        "A reader returns a value only when W replicas have it, and writes it back if need be.",
-                                        QuorumLab::run),
-                                model(
-                                        "three-phase",
-                                        "Three-phase commit in a crash and in a partition",
-                                        "Without the coordinator, only a majority of the participants may decide.",
-                                        ThreePhaseLab::run)))
-                .toList();
+        return List.of(
+                new LabScript(
+                        "lost-reply",
+                        "A commit's reply is lost (two generals)",
+                        "A gateway that gets no reply asks again, and never assumes that its commit failed.",
+                        LostReplyLab::run),
+                new LabScript(
+                        "log-conflict",
+                        "Two entries at one log index after a leader change",
+                        "A follower compares the terms of its entries with the leader's, and deletes those that differ.",
+                        RaftLabs::logConflict),
+                new LabScript(
+                        "stale-leader",
+                        "A deposed leader's stale read is refused",
+                        "A leader's lease runs out even while the leader is frozen.",
+                        RaftLabs::staleLeader),
+                new LabScript(
+                        "partition",
+                        "Linearizable and stale reads in a partition (CAP, BASE, quorums)",
+                        "An election and a commit each need a majority.",
+                        PartitionLab::run),
+                new LabScript(
+                        "two-phase-crash",
+                        "Coordinator and participant both die in two-phase commit",
+                        "Only the record at a transaction's primary key decides what becomes of its locks.",
+                        TwoPhaseCrashLab::run),
+                new LabScript(
+                        "contention",
+                        "Optimistic against pessimistic transactions on a hot row",
+                        "A commit fails if a row that it writes has changed since it was read.",
+                        ContentionLab::run),
+                new LabScript(
+                        "write-skew",
+                        "Write skew at REPEATABLE READ and at SERIALIZABLE",
+                        "A SERIALIZABLE commit fails if anything that it has read has changed.",
+                        WriteSkewLab::run),
+                new LabScript(
+                        "map-reduce",
+                        "A node is lost during map and reduce",
+                        null,
+                        MapReduceLab::run),
+                new LabScript(
+                        "slow-node",
+                        "A leader is slow but not dead (gray failure)",
+                        null,
+                        SlowNodeLab::run),
+                new LabScript(
+                        "read-consistency",
+                        "Linearizable against eventually consistent reads",
+                        "A follower catches up with its leader before it serves a linearizable read.",
+                        ReadConsistencyLab::run),
+                new LabScript(
+                        "corrupt-replica",
+                        "Wrong bytes, checksums, and a node that lies (Byzantine fault)",
+                        "The replicas of a region compare checksums of their data.",
+                        CorruptReplicaLab::run),
+                model(
+                        "handshake",
+                        "Why a handshake takes three messages",
+                        "A server opens a connection only when the client has returned the server's new number.",
+                        HandshakeLab::run),
+                model(
+                        "four-generals",
+                        "Four generals outvote a traitor (Byzantine agreement)",
+                        "The lieutenants tell each other their orders, and follow the majority.",
+                        GeneralsLab::run),
+                model(
+                        "quorum-overwrite",
+                        "An overwrite breaks quorums with R + W > N",
+                        "A reader returns a value only when W replicas have it, and writes it back if need be.",
+                        QuorumLab::run),
+                model(
+                        "three-phase",
+                        "Three-phase commit in a crash and in a partition",
+                        "Without the coordinator, only a majority of the participants may decide.",
+                        ThreePhaseLab::run));
     }
 
     /// Its name on the command line.

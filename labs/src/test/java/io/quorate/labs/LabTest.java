@@ -70,21 +70,28 @@ class LabTest {
 
     @Test
     void aSeedRepeatsItsTimelineAndAnotherDoesNot() {
-        assertThat(run(Lab.LOG_CONFLICT.script(), 1))
-                .isEqualTo(run(Lab.LOG_CONFLICT.script(), 1))
-                .isNotEqualTo(run(Lab.LOG_CONFLICT.script(), 2).replace("seed 2", "seed 1"));
+        assertThat(run(lab("log-conflict"), 1))
+                .isEqualTo(run(lab("log-conflict"), 1))
+                .isNotEqualTo(run(lab("log-conflict"), 2).replace("seed 2", "seed 1"));
     }
 
     @Test
     void theLogsOfTwoPhaseCrashShowThePrewritesAndTheDecision() throws IOException {
         StringBuilder page = new StringBuilder();
-        assertThat(Lab.TWO_PHASE_CRASH.script().run(1, new PrintWriter(new StringWriter()), page))
+        assertThat(lab("two-phase-crash").run(1, new PrintWriter(new StringWriter()), page))
                 .isTrue();
         assertThat(page.toString())
                 .contains(
                         "\"content\":\"prewrite row 2 = 130\"",
                         "\"content\":\"roll back row 1\"",
                         "\"content\":\"commit row 1 = 70\"");
+    }
+
+    private static LabScript lab(String id) {
+        return LabScript.all().stream()
+                .filter(lab -> lab.id().equals(id))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static String run(LabScript lab, long seed) {

@@ -18,7 +18,6 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.RaftGroup;
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.api.StateMachine;
@@ -40,7 +39,6 @@ import io.quorate.raftstore.internal.HealthModel;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.Proposal;
 import io.quorate.raftstore.internal.RegionPlacement;
-import io.quorate.raftstore.internal.ReplicaPolicies;
 import io.quorate.raftstore.liveness.LivenessLoop;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.log.LogBatch;
@@ -406,24 +404,6 @@ public final class RaftStore implements Closeable {
             loop.post(new LoopEvent.Received(List.of(voteRequest)));
         }
         return replica.handle();
-    }
-
-    /// As [#place], for a fixed list of nodes.
-    public void keepMembers(List<NodeId> nodes, PlacementConfig wanted) {
-        place(NodeDirectory.inMemory(env.node(), nodes), wanted, () -> null, _ -> {});
-    }
-
-    /// As [#place(NodeDirectory, PlacementConfig, Consumer)], with a policy for the numbers of replicas. It applies unless
-    /// [#regionPlacement] follows rules.
-    ///
-    /// @param policy gives null while it is unknown; then no group is made smaller
-    public void place(
-            NodeDirectory directory,
-            PlacementConfig wanted,
-            Supplier<@Nullable ReplicaPolicy> policy,
-            Consumer<NodeId> drained) {
-        regionPlacement.fallBackOn(new ReplicaPolicies(policy)::rules);
-        place(directory, wanted, drained);
     }
 
     /// From now on this store takes part in repairing and balancing the groups of the cluster. Once.

@@ -62,7 +62,6 @@ class SnapshotTransferTest {
                     .place(
                             NodeDirectory.open(stores.machine(1).disk(), new NodeId(1), map),
                             PlacementConfig.STANDARD,
-                            () -> null,
                             _ -> {});
             fallBehind(stores);
             stores.awaitCatchUp(3, GROUPS);

@@ -33,7 +33,7 @@ public interface StateMachine {
     /// proposed now. On a thread of its own: leadership goes when it returns.
     default void beforeHandOver() {}
 
-    /// The keys that the group holds, by which a [ReplicaPolicy] applies; null if it holds none. Asked on any thread.
+    /// The keys that the group holds, by which placement rules apply; null if it holds none. Asked on any thread.
     default @Nullable KeySpan keys() {
         return null;
     }

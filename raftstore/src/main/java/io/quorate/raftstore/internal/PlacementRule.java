@@ -13,14 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /// How many replicas some keys have, where those are, and where they are led.
 ///
-/// @param replicas 0 for [io.quorate.raftstore.api.PlacementConfig#replicas], which is also the least; or [#PRESENT_REPLICAS]
+/// @param replicas 0 for [io.quorate.raftstore.api.PlacementConfig#replicas], which is also the least
 /// @param replicaZones the zones that may hold the replicas, with those [inside][ZonePaths] them; sorted, and empty for all
 /// @param leaderZone the preferred zone of the leaders; null for none
 public record PlacementRule(int replicas, List<String> replicaZones, @Nullable String leaderZone) {
     public static final PlacementRule DEFAULT = new PlacementRule(0, List.of(), null);
-
-    /// Stands for as many replicas as a group has, while the wanted number is unknown.
-    public static final int PRESENT_REPLICAS = -1;
 
     public PlacementRule {
         replicaZones = replicaZones.stream().distinct().sorted().toList();

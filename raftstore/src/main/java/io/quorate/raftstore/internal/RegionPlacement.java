@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Connects a store's placement with the layers above it, which start later: the rules come from the catalog, and splits and
 /// merges from the regions. For any thread.
 public final class RegionPlacement {
-    private volatile @Nullable Supplier<@Nullable PlacementRules> source;
-    private volatile Supplier<PlacementRules> fallback = () -> PlacementRules.NONE;
+    private volatile Supplier<@Nullable PlacementRules> source = () -> PlacementRules.NONE;
     private volatile @Nullable PlacementRules last;
     private volatile PlacedRegions regions = PlacedRegions.NONE;
     private volatile Leading leading = new Leading(false, Set.of());
@@ -25,11 +24,6 @@ public final class RegionPlacement {
     public void follow(Supplier<@Nullable PlacementRules> rules) {
         source = rules;
         last = null;
-    }
-
-    /// Sets the rules that hold unless there are others to [#follow].
-    public void fallBackOn(Supplier<PlacementRules> rules) {
-        fallback = rules;
     }
 
     public void attach(PlacedRegions placed) {
@@ -47,8 +41,7 @@ public final class RegionPlacement {
 
     /// The last rules that were known; null if there were none.
     public @Nullable PlacementRules rules() {
-        Supplier<@Nullable PlacementRules> followed = source;
-        PlacementRules current = followed == null ? fallback.get() : followed.get();
+        PlacementRules current = source.get();
         if (current != null) {
             last = current;
         }

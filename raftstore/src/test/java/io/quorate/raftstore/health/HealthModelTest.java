@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
+import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.internal.ClusterHealth;
@@ -160,8 +161,10 @@ class HealthModelTest {
             world.machine(node)
                     .start(env -> {
                         RaftStore store = new RaftStore(env, RaftStoreConfig.standard(1));
-                        store.keepMembers(
-                                nodes, PlacementConfig.STANDARD.withMillis(1_000, 10_000));
+                        store.place(
+                                NodeDirectory.inMemory(node, nodes),
+                                PlacementConfig.STANDARD.withMillis(1_000, 10_000),
+                                _ -> {});
                         stores.put(node.value(), store);
                     });
             world.runFor(Duration.ofMillis(300));

@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
+import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.region.RegionManagement;
@@ -365,7 +366,10 @@ public final class RegionCluster implements AutoCloseable {
         }
         store.start();
         if (keepsMembers) {
-            rafts.keepMembers(NODES, PlacementConfig.STANDARD.withMillis(200, 600_000));
+            rafts.place(
+                    NodeDirectory.inMemory(env.node(), NODES),
+                    PlacementConfig.STANDARD.withMillis(200, 600_000),
+                    _ -> {});
         }
         RegionRouter router =
                 store.manage(

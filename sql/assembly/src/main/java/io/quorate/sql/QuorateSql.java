@@ -6,10 +6,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Components;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Event;
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.PlacementRules;
-import io.quorate.raftstore.internal.ReplicaPolicies;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionClient;
@@ -320,12 +318,6 @@ public final class QuorateSql
     /// The setting `replica_copy_rate`.
     public long replicaCopyBytesPerSecond() {
         return ClusterSettings.replicaCopyBytesPerSecond(currentCatalog());
-    }
-
-    /// The numbers of replicas in [#placementRules]; null until this node has loaded a schema.
-    public @Nullable ReplicaPolicy replicaPolicy() {
-        PlacementRules rules = placementRules();
-        return rules == null ? null : ReplicaPolicies.toPolicy(rules);
     }
 
     /// Which keys stay together, and where they are held and led; null until this node has loaded a schema. The same instance

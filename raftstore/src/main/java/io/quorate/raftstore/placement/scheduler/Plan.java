@@ -6,7 +6,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.internal.PlacedRegions;
-import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.raftstore.placement.report.GroupReport;
@@ -219,15 +218,11 @@ final class Plan {
 
     private int wantedVotersOf(GroupReport group) {
         PlacementRules rules = state.rules();
-        int wanted =
-                rules == null
-                        ? PlacementRule.PRESENT_REPLICAS
-                        : rules.ruleOf(group.keys()).replicas();
         return Math.max(
                 votersMin(),
-                wanted == PlacementRule.PRESENT_REPLICAS
+                rules == null
                         ? group.members().voters().size()
-                        : wanted);
+                        : rules.ruleOf(group.keys()).replicas());
     }
 
     private void readDisks() {

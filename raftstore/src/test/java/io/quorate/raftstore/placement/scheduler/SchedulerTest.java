@@ -11,11 +11,9 @@ import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.PlacedRegions;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
-import io.quorate.raftstore.internal.ReplicaPolicies;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.GroupReport;
@@ -142,13 +140,22 @@ class SchedulerTest {
 
     @Test
     void aPolicyAddsVotersAndAnUnknownOneRemovesNone() {
-        KeySpan table = new KeySpan(ByteSlice.utf8("t1"), ByteSlice.utf8("t2"));
-        ReplicaPolicy five = new ReplicaPolicy(List.of(new ReplicaPolicy.Rule(table, 5)));
+        PlacementRules five =
+                new PlacementRules(
+                        List.of(),
+                        PlacementRule.DEFAULT,
+                        Map.of(
+                                ByteSlice.utf8("t1"),
+                                PlacementRule.DEFAULT.withReplicas(5),
+                                ByteSlice.utf8("t2"),
+                                PlacementRule.DEFAULT),
+                        List.of());
         assertThat(plan("1 2 3 4 5", five, report("1 2 3"))).isEqualTo("learner 4");
         assertThat(plan("1 2 3 4 5", five, report("1 2 3 4 5"))).isEqualTo("nothing");
         assertThat(plan("1 2 3 4 5", null, report("1 2 3 4 5"))).isEqualTo("nothing");
-        assertThat(five.replicasOf(new KeySpan(ByteSlice.EMPTY, ByteSlice.utf8("t1")))).isZero();
-        assertThat(five.replicasOf(new KeySpan(ByteSlice.utf8("t2"), null))).isZero();
+        assertThat(five.ruleOf(new KeySpan(ByteSlice.EMPTY, ByteSlice.utf8("t1"))).replicas())
+                .isZero();
+        assertThat(five.ruleOf(new KeySpan(ByteSlice.utf8("t2"), null)).replicas()).isZero();
     }
 
     @Test
@@ -186,8 +193,7 @@ class SchedulerTest {
                         GROUP);
         StoreReport ofAnchor =
                 new StoreReport(one, List.of(anchor), List.of(), List.of(), List.of(), null);
-        assertThat(plan(nodes, ReplicaPolicy.DEFAULT, ofAnchor, report(partner)))
-                .isEqualTo(expected);
+        assertThat(plan(nodes, PlacementRules.NONE, ofAnchor, report(partner))).isEqualTo(expected);
     }
 
     @Test
@@ -254,8 +260,8 @@ class SchedulerTest {
     }
 
     private static String plan(
-            String nodes, @Nullable ReplicaPolicy policy, StoreReport... reports) {
-        return describe(state(nodes, policy, reports));
+            String nodes, @Nullable PlacementRules rules, StoreReport... reports) {
+        return describe(state(nodes, rules, reports));
     }
 
     private static String describe(ClusterState state) {
@@ -266,8 +272,8 @@ class SchedulerTest {
     }
 
     private static ClusterState state(
-            String nodes, @Nullable ReplicaPolicy policy, StoreReport... reports) {
-        return stateUnder(new ReplicaPolicies(() -> policy).rules(), nodes, reports);
+            String nodes, @Nullable PlacementRules rules, StoreReport... reports) {
+        return stateUnder(rules, nodes, reports);
     }
 
     private static ClusterState stateUnder(

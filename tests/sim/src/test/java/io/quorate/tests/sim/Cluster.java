@@ -18,8 +18,8 @@ import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.RaftGroup;
-import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.api.SnapshotConfig;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
@@ -112,7 +112,7 @@ public final class Cluster {
     /// Machines that run nothing any more.
     private final Set<NodeId> retired = new TreeSet<>();
 
-    private Function<NodeId, @Nullable ReplicaPolicy> policies = _ -> ReplicaPolicy.DEFAULT;
+    private Function<NodeId, @Nullable PlacementRules> policies = _ -> PlacementRules.NONE;
     private Function<NodeId, MergePolicy> mergePolicies = _ -> MergePolicy.KEEP_MANUAL;
     private Function<NodeId, String> zones;
     private SnapshotConfig snapshots = SnapshotConfig.STANDARD;
@@ -277,7 +277,7 @@ public final class Cluster {
     }
 
     /// Has each node's placement ask that function for its policy.
-    public void replicateBy(Function<NodeId, @Nullable ReplicaPolicy> policyOfNode) {
+    public void replicateBy(Function<NodeId, @Nullable PlacementRules> policyOfNode) {
         policies = policyOfNode;
     }
 
@@ -531,8 +531,8 @@ public final class Cluster {
         regions.start();
         Latency statements = env.metrics().latency("quorate_sql_statement_seconds");
         raft.reportStatements(() -> Arrays.stream(statements.counts()).sum());
-        raft.place(
-                directory, layout.placement(), () -> policies.apply(id), tso.registry()::drained);
+        raft.regionPlacement().follow(() -> policies.apply(id));
+        raft.place(directory, layout.placement(), tso.registry()::drained);
         tso.registry().register(self);
         RegionRouter router =
                 regions.manage(

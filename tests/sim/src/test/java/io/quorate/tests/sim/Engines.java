@@ -3,7 +3,7 @@ package io.quorate.tests.sim;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
-import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Client;
@@ -66,9 +66,9 @@ public final class Engines {
         return Check.present(graveyards.get(node), "a node that is used has an engine");
     }
 
-    public @Nullable ReplicaPolicy policyOf(NodeId node) {
+    public @Nullable PlacementRules policyOf(NodeId node) {
         QuorateSql engine = engines.get(node);
-        return engine == null ? null : engine.replicaPolicy();
+        return engine == null ? null : engine.placementRules();
     }
 
     public MergePolicy mergePolicyOf(NodeId node) {
