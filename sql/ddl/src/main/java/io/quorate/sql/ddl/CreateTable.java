@@ -8,9 +8,7 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.hierarchy.Parentage;
-import io.quorate.sql.ddl.region.PlacementOptions;
-import io.quorate.sql.ddl.region.ReferenceOption;
-import io.quorate.sql.ddl.region.TableReplicas;
+import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.IdBlock;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -22,9 +20,7 @@ import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.ExclusionChanges;
-import io.quorate.sql.ddl.table.HashSharding;
 import io.quorate.sql.ddl.table.IndexChanges;
-import io.quorate.sql.ddl.table.KeptHints;
 import io.quorate.sql.ddl.table.LikeClause;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionKeys;
@@ -53,16 +49,10 @@ final class CreateTable {
     /// Returns the new table, or null if IF NOT EXISTS found a relation of its name.
     @Nullable TableDescriptor run(TableStatement.CreateTable statement) {
         refuseUnsupported(statement);
-        StorageHints.accept(
-                StorageHints.withoutOids(
-                        HashSharding.others(
-                                PlacementOptions.others(
-                                        TableReplicas.others(
-                                                ReferenceOption.others(statement.storage()))))),
-                statement.tablespace(),
-                session);
-        int replicas = TableReplicas.set(statement.storage(), 0, meta);
-        TablePlacement placement = PlacementOptions.set(statement.storage(), TablePlacement.NONE);
+        WrittenParameters parameters =
+                WrittenParameters.ofNewTable(
+                        statement.storage(), statement.partitionBy() != null, session);
+        StorageHints.acceptTablespace(statement.tablespace(), session);
 
         SchemaTransaction changes = session.changes();
         // Nobody may go on deleting what the new table will refer to without looking there.
@@ -74,7 +64,6 @@ final class CreateTable {
         if (!ObjectNames.isFree(schemaName, name, statement.ifNotExists(), session)) {
             return null;
         }
-        TableReplicas.refuseOfTemporary(schemaName, replicas);
         if (statement.onCommit() != TableStatement.OnCommit.NONE
                 && !Schema.isTemporary(schemaName)) {
             throw new QuorateException(
@@ -105,7 +94,7 @@ final class CreateTable {
         }
         TableDescriptor table =
                 parted(
-                        withRowIdBuckets(builder.build(), statement, parents),
+                        withRowIdBuckets(builder.build(), parameters.buckets(), parents),
                         statement.partitionBy(),
                         session);
         changes.create(table);
@@ -119,15 +108,11 @@ final class CreateTable {
                                         .map(column ->
                                                 StoredExpressions.bound(column, table, session))
                                         .toList())
-                        .hints(new KeptHints(session).ofTable(table, statement.storage()))
-                        .replicas(replicas)
-                        .placement(placement)
-                        .reference(ReferenceOption.set(statement.storage(), table))
                         .checks(builder.buildChecks(table))
                         .foreignKeys(builder.buildReferences(table, changes.known()))
                         .build();
         ConstraintChanges.refuseRepeatedNames(bound);
-        changes.put(builder.withNoInherit(bound));
+        changes.put(parameters.applyTo(builder.withNoInherit(bound)));
         if (!parents.isEmpty()) {
             parentage.adopt(
                     TableChanges.current(changes, bound),
@@ -135,8 +120,7 @@ final class CreateTable {
                     parents,
                     builder.inheritedColumns());
         }
-        PlacementOptions.check(
-                TableChanges.current(changes, bound), TablePlacement.NONE, meta, session);
+        parameters.checkPlacement(TableChanges.current(changes, bound), TablePlacement.NONE, meta);
         ExclusionChanges exclusions = new ExclusionChanges(indexes, session);
         builder.exclusions()
                 .forEach(each -> exclusions.add(each, TableChanges.current(changes, bound)));
@@ -151,15 +135,13 @@ final class CreateTable {
 
     /// Shards the hidden row ids as the statement says, or else as the table that it is a partition of does.
     private static TableDescriptor withRowIdBuckets(
-            TableDescriptor table,
-            TableStatement.CreateTable statement,
-            List<TableDescriptor> parents) {
+            TableDescriptor table, int written, List<TableDescriptor> parents) {
         TableDescriptor above =
                 parents.stream().filter(TableDescriptor::isPartitioned).findFirst().orElse(table);
-        int buckets = HashSharding.bucketsIn(statement.storage());
+        int buckets = written;
         if (buckets > 0) {
-            HashSharding.requireHiddenRowIds(table);
-            HashSharding.requireHiddenRowIds(above);
+            WrittenParameters.requireHiddenRowIds(table);
+            WrittenParameters.requireHiddenRowIds(above);
         } else if (table.hasHiddenRowId() && above.hasHiddenRowId()) {
             buckets = above.primary().hashBuckets();
         }

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.hierarchy.TreeAlterations;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
+import io.quorate.sql.ddl.parameter.ParameterChanges;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -18,14 +19,12 @@ import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
-import io.quorate.sql.ddl.table.HashSharding;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.table.UnloggedRelations;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
-import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
@@ -34,11 +33,13 @@ import java.util.List;
 
 /// Runs ALTER TABLE.
 public final class DdlExecutor {
+    private final ClusterMeta meta;
     private final IndexChanges indexes;
     private final TableChanges tables;
     private final RegionAdmin regionAdmin;
 
     public DdlExecutor(SchemaManager manager, ClusterMeta meta, RegionClient regions) {
+        this.meta = meta;
         indexes = new IndexChanges(meta);
         regionAdmin = new RegionAdmin(manager.env(), regions, meta);
         tables = new TableChanges(meta, indexes, regionAdmin);
@@ -92,6 +93,12 @@ public final class DdlExecutor {
                         }
                         case AlterAction.SplitAt split when statement.kind() == ObjectKind.INDEX ->
                                 splitIndex(statement.name(), split, session);
+                        case AlterAction.SetStorage set ->
+                                new ParameterChanges(set.options(), false, meta, session)
+                                        .applyTo(statement);
+                        case AlterAction.ResetStorage reset ->
+                                new ParameterChanges(reset.options(), true, meta, session)
+                                        .applyTo(statement);
                         case AlterAction.SetSchema set ->
                                 Namespaces.move(
                                         statement.kind(), statement.name(), set.schema(), session);
@@ -172,13 +179,6 @@ public final class DdlExecutor {
         return List.of();
     }
 
-    /// ALTER INDEX … SET or RESET with `hash_buckets`; false if there is no such relation.
-    private boolean reshard(
-            QualifiedName name, AlterAction others, int buckets, DdlSession session) {
-        StorageHints.acceptOnIndexOrSequence(name, others, session);
-        return new TreeIndexes(indexes, session).reshard(name, buckets);
-    }
-
     /// @param before the schema before the statement
     private boolean alterTable(
             TableStatement.AlterTable statement,
@@ -186,24 +186,6 @@ public final class DdlExecutor {
             Schema before,
             DdlSession session) {
         AlterAction first = step.actions().getFirst();
-        if (statement.kind() == ObjectKind.INDEX
-                && first instanceof AlterAction.SetStorage(List<Option> options, _)
-                && HashSharding.isIn(options)) {
-            return reshard(
-                    statement.name(),
-                    new AlterAction.SetStorage(HashSharding.others(options), first.position()),
-                    HashSharding.bucketsIn(options),
-                    session);
-        }
-        if (statement.kind() == ObjectKind.INDEX
-                && first instanceof AlterAction.ResetStorage(List<Option> options, _)
-                && HashSharding.isIn(options)) {
-            return reshard(
-                    statement.name(),
-                    new AlterAction.ResetStorage(HashSharding.others(options), first.position()),
-                    0,
-                    session);
-        }
         Relation found = Relations.find(statement.name(), session);
         if (found == null
                 && first instanceof AlterAction.SetLogged set
@@ -213,17 +195,6 @@ public final class DdlExecutor {
         if (found == null
                 && StorageHints.acceptOnIndexOrSequence(statement.name(), first, session)) {
             return true;
-        }
-        if (first instanceof AlterAction.SetStorage || first instanceof AlterAction.ResetStorage) {
-            if (found == null) {
-                return false;
-            }
-            if (found instanceof ViewDescriptor view
-                    && (statement.kind() == ObjectKind.VIEW
-                            || statement.kind() == ObjectKind.TABLE)) {
-                Views.changeOptions(view, first, session);
-                return true;
-            }
         }
         if (statement.kind() != ObjectKind.TABLE
                 && statement.kind() != ObjectKind.MATERIALIZED_VIEW) {

@@ -11,8 +11,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.catalog.collation.Collations;
-import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dependency.Uses;
+import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.TypeResolver;
@@ -35,11 +35,8 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.collation.Derivation;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE [OR REPLACE] VIEW and ALTER VIEW.
@@ -80,17 +77,19 @@ final class Views {
                         name,
                         columns,
                         bound.query(),
-                        ViewDescriptor.CheckOption.valueOf(statement.checkOption().name()),
+                        ViewDescriptor.CheckOption.NONE,
                         false,
                         false,
                         false,
                         before == null ? List.of() : before.triggers());
-        if (view.checkOption() != ViewDescriptor.CheckOption.NONE
-                && statement.options().stream()
-                        .anyMatch(each -> each.name().equals("check_option"))) {
-            throw repeated("check_option");
+        List<Option> options = new ArrayList<>(statement.options());
+        if (statement.checkOption() != ObjectStatement.CheckOption.NONE) {
+            Option.Value level = new Option.Value.Text(statement.checkOption().name());
+            options.add(new Option("check_option", level, statement.position()));
         }
-        changes.put(withUpdatable(withOptions(view, statement.options(), false), session));
+        changes.put(
+                withUpdatable(
+                        WrittenParameters.ofNewView(options, session).applyTo(view), session));
         // Once more as it will be read: it must not be inside itself.
         session.definitions().query(view.query());
     }
@@ -168,90 +167,10 @@ final class Views {
         throw Renames.dropped(found.name());
     }
 
-    /// ALTER VIEW with SET or RESET of options.
-    static void changeOptions(ViewDescriptor found, AlterAction action, DdlSession session) {
-        session.changes().lock(DdlLock.MAY_ALTER, found);
-        ViewDescriptor view = current(found, session);
-        ViewDescriptor changed =
-                action instanceof AlterAction.SetStorage set
-                        ? withOptions(view, set.options(), false)
-                        : withOptions(view, ((AlterAction.ResetStorage) action).options(), true);
-        session.changes().put(withUpdatable(changed, session));
-    }
-
-    private static ViewDescriptor withOptions(
-            ViewDescriptor view, List<Option> options, boolean resets) {
-        RecordCopy<ViewDescriptor> copy = RecordCopy.of(view);
-        Set<String> given = new HashSet<>();
-        for (Option option : options) {
-            if (!resets && !given.add(option.name())) {
-                throw repeated(option.name());
-            }
-            if (resets && option.value() != null) {
-                throw new QuorateException(
-                        ErrorCode.SYNTAX_ERROR, "RESET must not include values for parameters");
-            }
-            switch (option.name()) {
-                case "check_option" ->
-                        copy.set(ViewDescriptor::checkOption)
-                                .to(resets ? ViewDescriptor.CheckOption.NONE : checkOption(option));
-                case "security_barrier" ->
-                        copy.set(ViewDescriptor::isSecurityBarrier).to(!resets && isOn(option));
-                case "security_invoker" ->
-                        copy.set(ViewDescriptor::isSecurityInvoker).to(!resets && isOn(option));
-                default -> {
-                    if (!resets) {
-                        throw new QuorateException(
-                                ErrorCode.INVALID_PARAMETER_VALUE,
-                                "unrecognized parameter \"" + option.name() + "\"");
-                    }
-                }
-            }
-        }
-        return copy.build();
-    }
-
-    private static QuorateException repeated(String parameter) {
-        return new QuorateException(
-                ErrorCode.INVALID_PARAMETER_VALUE,
-                "parameter \"" + parameter + "\" specified more than once");
-    }
-
-    private static boolean isOn(Option option) {
-        return option.value() == null
-                || switch (option.text().toLowerCase(Locale.ROOT)) {
-                    case "true", "t", "on", "yes", "y", "1" -> true;
-                    case "false", "f", "off", "no", "n", "0" -> false;
-                    default -> throw invalidValue("boolean", option);
-                };
-    }
-
-    private static ViewDescriptor.CheckOption checkOption(Option option) {
-        return switch (option.text().toLowerCase(Locale.ROOT)) {
-            case "local" -> ViewDescriptor.CheckOption.LOCAL;
-            case "cascaded" -> ViewDescriptor.CheckOption.CASCADED;
-            default -> throw invalidValue("enum", option);
-        };
-    }
-
-    private static QuorateException invalidValue(String kind, Option option) {
-        return new QuorateException(
-                ErrorCode.INVALID_PARAMETER_VALUE,
-                "invalid value for %s option \"%s\": %s"
-                        .formatted(kind, option.name(), option.text()));
-    }
-
-    /// Notes what changes it takes; 0A000 where it is to check changes and takes none.
+    /// Records which of the view's columns can be changed through it.
     private static ViewDescriptor withUpdatable(ViewDescriptor view, DdlSession session) {
-        List<String> reasons = new ArrayList<>();
-        List<Boolean> updatable = session.updatable(view, reasons::add);
+        List<Boolean> updatable = session.updatable(view, _ -> {});
         if (updatable == null) {
-            if (view.checkOption() != ViewDescriptor.CheckOption.NONE) {
-                throw new QuorateException(
-                                ErrorCode.FEATURE_NOT_SUPPORTED,
-                                "WITH CHECK OPTION is supported only on automatically updatable views")
-                        .withHint(reasons.getFirst());
-            }
             return view;
         }
         List<ViewColumn> columns = new ArrayList<>();

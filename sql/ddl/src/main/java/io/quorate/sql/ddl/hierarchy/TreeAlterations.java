@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.Validity;
-import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.NotNullNames;
@@ -26,7 +25,6 @@ import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.Option;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -156,17 +154,6 @@ public final class TreeAlterations {
             case AlterAction.RenameConstraint rename -> renameConstraint(rename, table);
             case AlterAction.ValidateConstraint validate -> validate(validate, table);
             case AlterAction.AlterConstraint alter -> alterConstraint(alter, table);
-            case AlterAction.SetStorage(List<Option> options, int position) ->
-                    setStorage(
-                            step,
-                            new AlterAction.SetStorage(PlacementOptions.others(options), position),
-                            table);
-            case AlterAction.ResetStorage(List<Option> options, int position) ->
-                    setStorage(
-                            step,
-                            new AlterAction.ResetStorage(
-                                    PlacementOptions.others(options), position),
-                            table);
             case AlterAction.SplitAt split -> tables.split(withRows(table), split, session);
             case AlterAction.Scatter _ -> tables.scatter(withRows(table), session);
             case AlterAction.TransferLeader transfer ->
@@ -185,15 +172,6 @@ public final class TreeAlterations {
 
     private void alterAll(List<AlterAction> step, List<TableDescriptor> all) {
         all.forEach(each -> alter(step, each));
-    }
-
-    /// @param copied the parameters that partitions get a copy of. They look up the others in their parents
-    private void setStorage(List<AlterAction> step, AlterAction copied, TableDescriptor table) {
-        alter(step, table);
-        if (!only) {
-            List<TableDescriptor> all = Hierarchy.withPartitions(table, changes.known());
-            alterAll(List.of(copied), all.subList(1, all.size()));
-        }
     }
 
     /// The table, or those of its partitions that hold rows.

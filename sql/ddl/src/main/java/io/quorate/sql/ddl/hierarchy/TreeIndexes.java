@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.hierarchy;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
@@ -13,7 +12,6 @@ import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.HashSharding;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -128,28 +126,6 @@ public final class TreeIndexes {
         changes.lock(DdlLock.ONLINE, parent.table());
         changes.lock(DdlLock.ONLINE, child.table());
         parts.link(child.table(), child.index().oid(), parent.index().oid());
-    }
-
-    /// Rebuilds an index and its copies with so many buckets. False if there is no such relation.
-    public boolean reshard(QualifiedName name, int buckets) {
-        if (changes.known()
-                                .findTableOfIndex(
-                                        ObjectNames.schemaOf(name),
-                                        name.last(),
-                                        session.searchPath())
-                        == null
-                && Relations.find(name, session) == null) {
-            return false;
-        }
-        TableDescriptor root = find(name).table();
-        changes.lock(DdlLock.ALTER, Hierarchy.withPartitions(root, changes.known()));
-        Found found = find(name);
-        for (Target each : withCopies(found.table(), found.index(), changes.known())) {
-            TableDescriptor table =
-                    Check.present(changes.known().table(each.table()), "an index has a table");
-            HashSharding.setOnIndex(table, each.index(), buckets, session);
-        }
-        return true;
     }
 
     private static QuorateException refused(

@@ -9,11 +9,9 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.parse.ast.Option;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,42 +23,7 @@ public final class PlacementOptions {
 
     private static final int REPLICA_ZONES_MAX = 32;
 
-    private static final Set<String> NAMES =
-            Set.of(
-                    TablePlacement.COLOCATE,
-                    TablePlacement.COLOCATION_GROUP,
-                    TablePlacement.LEADER_ZONE,
-                    TablePlacement.REPLICA_ZONES);
-
     private PlacementOptions() {}
-
-    /// The options that are not about placement.
-    public static List<Option> others(List<Option> options) {
-        return options.stream().filter(option -> !NAMES.contains(option.name())).toList();
-    }
-
-    /// The parameters after SET of the options.
-    public static TablePlacement set(List<Option> options, TablePlacement current) {
-        Option colocate = find(TablePlacement.COLOCATE, options);
-        Option group = find(TablePlacement.COLOCATION_GROUP, options);
-        Option zone = find(TablePlacement.LEADER_ZONE, options);
-        Option zones = find(TablePlacement.REPLICA_ZONES, options);
-        return new TablePlacement(
-                colocate == null ? current.colocate() : Boolean.valueOf(colocate.flag()),
-                group == null ? current.colocationGroup() : nameIn(group),
-                zone == null ? current.leaderZone() : nameIn(zone),
-                zones == null ? current.replicaZones() : normalZones(zones.text()));
-    }
-
-    /// The parameters after RESET of the options.
-    public static TablePlacement reset(List<Option> options, TablePlacement current) {
-        List<String> names = options.stream().map(Option::name).toList();
-        return new TablePlacement(
-                names.contains(TablePlacement.COLOCATE) ? null : current.colocate(),
-                names.contains(TablePlacement.COLOCATION_GROUP) ? null : current.colocationGroup(),
-                names.contains(TablePlacement.LEADER_ZONE) ? null : current.leaderZone(),
-                names.contains(TablePlacement.REPLICA_ZONES) ? null : current.replicaZones());
-    }
 
     /// Returns the parameters of a partition that leaves its table. It keeps the `replica_zones` that it had from there, so that its
     /// rows are not copied to other zones unasked.
@@ -74,7 +37,9 @@ public final class PlacementOptions {
     public static String acceptSetting(
             String name, String value, ClusterMeta meta, Consumer<String> warnings) {
         if (name.equals(TablePlacement.REPLICAS)) {
-            return Integer.toString(TableReplicas.checked(value, meta));
+            String replicas = TableReplicas.parse(name, value);
+            TableReplicas.requireNodes(Integer.parseInt(replicas), meta);
+            return replicas;
         }
         if (value.isEmpty()) {
             return value;
@@ -83,7 +48,7 @@ public final class PlacementOptions {
             checkZone(value, meta, warnings);
             return value;
         }
-        return normalZones(value);
+        return parseZones(name, value);
     }
 
     /// Refuses the parameters for a temporary table, and warns of new ones that have no effect yet. Those are no errors,
@@ -130,7 +95,7 @@ public final class PlacementOptions {
     }
 
     /// Returns a value of `replica_zones` without spaces around its zones, and without repeated ones. Throws 22023.
-    private static String normalZones(String text) {
+    public static String parseZones(String name, String text) {
         List<String> zones =
                 Stream.of(text.split(",", REPLICA_ZONES_MAX + 1)).map(String::strip).toList();
         if (zones.size() > REPLICA_ZONES_MAX) {
@@ -138,7 +103,7 @@ public final class PlacementOptions {
                     "parameter \"replica_zones\" has at most " + REPLICA_ZONES_MAX + " zones");
         }
         for (String zone : zones) {
-            requireShort(TablePlacement.REPLICA_ZONES, zone);
+            requireShort(name, zone);
             boolean isAll = zones.size() == 1 && zone.equals(TablePlacement.ALL_ZONES);
             if (!isAll
                     && Stream.of(zone.split("/", -1))
@@ -201,23 +166,13 @@ public final class PlacementOptions {
                         .formatted(others.getFirst().name());
     }
 
-    static @Nullable Option find(String name, List<Option> options) {
-        List<Option> given = options.stream().filter(option -> option.name().equals(name)).toList();
-        if (given.size() > 1) {
-            throw invalid("parameter \"" + name + "\" specified more than once")
-                    .withPosition(given.getLast().position());
-        }
-        return given.isEmpty() ? null : given.getFirst();
-    }
-
-    private static String nameIn(Option option) {
-        String text = option.text();
+    /// Checks the name of a zone or a co-location group. Throws 22023.
+    public static String parseName(String parameter, String text) {
         if (text.isEmpty()) {
-            throw invalid("parameter \"" + option.name() + "\" cannot be empty")
-                    .withHint("Remove it with RESET.")
-                    .withPosition(option.position());
+            throw invalid("parameter \"" + parameter + "\" cannot be empty")
+                    .withHint("Remove it with RESET.");
         }
-        requireShort(option.name(), text);
+        requireShort(parameter, text);
         return text;
     }
 

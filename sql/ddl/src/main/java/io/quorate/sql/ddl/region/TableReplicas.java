@@ -9,40 +9,19 @@ import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.placement.InheritedRules;
-import io.quorate.sql.parse.ast.Option;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The storage parameter `replicas`. It is part of the table's descriptor, so it changes with the transaction and
 /// follows the table through TRUNCATE, rewrites and new indexes.
 public final class TableReplicas {
-    private static final String PARAMETER = TablePlacement.REPLICAS;
     private static final int DEFAULT = InheritedRules.DEFAULT_REPLICAS;
 
     private TableReplicas() {}
-
-    /// The options that are not about replicas.
-    public static List<Option> others(List<Option> options) {
-        return options.stream().filter(option -> !option.name().equals(PARAMETER)).toList();
-    }
-
-    /// The number that the options set; `current` if they set none.
-    public static int set(List<Option> options, int current, ClusterMeta meta) {
-        List<Option> given =
-                options.stream().filter(option -> option.name().equals(PARAMETER)).toList();
-        if (given.size() > 1) {
-            throw invalid("parameter \"replicas\" specified more than once", given.getLast());
-        }
-        return given.isEmpty() ? current : checked(given.getFirst(), meta);
-    }
-
-    /// The number after RESET of the options.
-    public static int reset(List<Option> options, int current) {
-        return others(options).size() < options.size() ? 0 : current;
-    }
 
     /// Begins to decommission a node. Throws 55000 if too few would remain for some rule, in the cluster or in the rule's zones.
     public static void decommission(NodeId node, PlacementRules rules, ClusterNodes membership) {
@@ -77,32 +56,30 @@ public final class TableReplicas {
         membership.decommission(node, Math.max(DEFAULT, rules.replicasMax()));
     }
 
-    /// A temporary table is in no other node's schema, so placement would not see its parameter.
-    public static void refuseOfTemporary(String schema, int replicas) {
-        if (replicas > 0 && Schema.isTemporary(schema)) {
+    /// Returns the table with a number of replicas; null resets it. A temporary table is in no
+    /// other node's schema, so placement would not see its parameter.
+    public static TableDescriptor set(TableDescriptor table, @Nullable String value) {
+        if (value != null && Schema.isTemporary(table.schema())) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "cannot set \"replicas\" of a temporary table");
         }
+        return table.change().replicas(value == null ? 0 : Integer.parseInt(value)).build();
     }
 
-    private static int checked(Option option, ClusterMeta meta) {
-        try {
-            return checked(option.text(), meta);
-        } catch (QuorateException invalid) {
-            throw invalid.withPosition(option.position());
-        }
-    }
-
-    /// Reads a number of replicas. Throws 22023 unless the cluster can have that many.
-    static int checked(String text, ClusterMeta meta) {
+    /// Returns the normal form of a number of replicas. Throws 22023.
+    public static String parse(String name, String text) {
         if (!text.matches("[0-9]{1,9}") || Integer.parseInt(text) < DEFAULT) {
             throw new QuorateException(
                             ErrorCode.INVALID_PARAMETER_VALUE,
-                            "invalid value for parameter \"replicas\": " + text)
+                            "invalid value for parameter \"" + name + "\": " + text)
                     .withHint("Give a whole number from " + DEFAULT + " to the number of nodes.");
         }
-        int replicas = Integer.parseInt(text);
+        return Integer.toString(Integer.parseInt(text));
+    }
+
+    /// Throws 22023 unless the cluster can have this many replicas.
+    public static void requireNodes(int replicas, ClusterMeta meta) {
         ClusterNodes membership = meta.membership();
         int nodes =
                 membership == null
@@ -115,11 +92,5 @@ public final class TableReplicas {
                                     .formatted(replicas, replicas, nodes))
                     .withHint("Add nodes with `quorate node --join` first.");
         }
-        return replicas;
-    }
-
-    private static QuorateException invalid(String message, Option option) {
-        return new QuorateException(ErrorCode.INVALID_PARAMETER_VALUE, message)
-                .withPosition(option.position());
     }
 }

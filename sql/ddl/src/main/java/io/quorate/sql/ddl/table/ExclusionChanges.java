@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.collation.IndexCollations;
+import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlLock;
@@ -42,7 +43,6 @@ public final class ExclusionChanges {
 
     /// Builds the index and checks the existing rows, while writes to the table are blocked.
     public void add(Constraint.Exclude written, TableDescriptor found) {
-        HashSharding.refuse(written.storage(), "an exclusion constraint");
         if (found.hasPartitionKey()) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
@@ -50,6 +50,8 @@ public final class ExclusionChanges {
                     .withPosition(written.position());
         }
         requireMethod(written);
+        WrittenParameters parameters =
+                WrittenParameters.ofNewIndex(written.storage(), written.method(), session);
         changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(changes, found);
         List<IndexElement> elements = new ArrayList<>();
@@ -80,7 +82,7 @@ public final class ExclusionChanges {
                                         IntStream.range(0, stored.size())
                                                 .mapToObj(stored::indexOf)
                                                 .toList()));
-        index = new KeptHints(session).applied(index, written.storage());
+        index = parameters.applyTo(index);
         IndexCollations.requireEnforceable(index, indexed);
         Backfill.checkExclusion(indexed, index, session);
         changes.put(indexed.withIndex(index));
@@ -194,7 +196,7 @@ public final class ExclusionChanges {
                 elements,
                 written.include().stream().map(ExclusionChanges::element).toList(),
                 false,
-                written.storage(),
+                List.of(),
                 written.tablespace(),
                 written.where(),
                 position);

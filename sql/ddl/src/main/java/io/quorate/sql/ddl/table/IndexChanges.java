@@ -16,6 +16,7 @@ import io.quorate.sql.ddl.backfill.DeferrableKeys;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
+import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
@@ -136,24 +137,21 @@ public final class IndexChanges {
                         ? table
                         : table.withColumns(all, table.nextColumnId() + hidden.size());
         List<ColumnDescriptor> indexed = widened.columnsOf(index).subList(0, ids.size());
-        boolean isVector = VectorClasses.isMethod(statement.method());
-        if (isVector) {
+        WrittenParameters parameters =
+                WrittenParameters.ofNewIndex(statement.storage(), statement.method(), session);
+        if (VectorClasses.isMethod(statement.method())) {
             index = index.with(VectorIndexes.define(statement, indexed.getFirst().type(), session));
         } else if (InvertedIndexes.isAskedFor(statement)) {
-            HashSharding.refuse(statement.storage(), "an inverted index");
             index =
                     index.with(InvertedIndexes.define(statement, indexed, session))
                             .with(new IndexAttribute.LongTerms());
         } else {
-            index = index.withHashBuckets(HashSharding.bucketsIn(statement.storage()));
-            index = new KeptHints(session).applied(index, statement.storage());
             indexed.forEach(TableBuilder::requireIndexable);
             index = BtreeOperatorClasses.applied(statement, index, indexed);
         }
-        StorageHints.accept(
-                isVector ? List.of() : HashSharding.others(statement.storage()),
-                statement.tablespace(),
-                session);
+        index = parameters.applyTo(index).withHashBuckets(parameters.buckets());
+        VectorIndexes.checkOptions(index);
+        StorageHints.acceptTablespace(statement.tablespace(), session);
         index = IndexCollations.applied(statement, index, widened, session);
         index = Backfill.recorded(index, widened, changes);
         if (!isOnline || changes.temporary().has(table)) {

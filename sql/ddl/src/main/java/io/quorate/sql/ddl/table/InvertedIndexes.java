@@ -9,12 +9,14 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexAttribute.ColumnClass;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.inverted.opclass.OperatorClasses;
+import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
@@ -26,10 +28,20 @@ import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// What `USING gin` and `USING gist` add to an index: the choice and the checks of its operator classes.
 public final class InvertedIndexes {
     private static final int COLUMNS_MAX = 32;
+
+    /// The classes that take the option `siglen`.
+    private static final Set<String> SIGNATURE_CLASSES =
+            Set.of(
+                    "tsvector_ops",
+                    "gist_trgm_ops",
+                    "gist_hstore_ops",
+                    "gist_ltree_ops",
+                    "gist__ltree_ops");
 
     private InvertedIndexes() {}
 
@@ -73,12 +85,11 @@ public final class InvertedIndexes {
             classes.add(
                     classOf(method, statement.elements().get(i), columns.get(i).type(), session));
         }
-        List<String> options = IndexOptions.ofIndex(method, statement.storage());
         if (method.equals(OperatorClass.GIST)) {
             session.notice(
                     "01000", "access method \"gist\" builds an inverted index, as \"gin\" does");
         }
-        return new IndexAttribute.Inverted(method, classes, options);
+        return new IndexAttribute.Inverted(method, classes, List.of());
     }
 
     /// The class that an element names, or else the default of its type.
@@ -90,8 +101,17 @@ public final class InvertedIndexes {
                         ? defaultClass(method, type, session.changes().known())
                         : named(method, written, session);
         requireAccepts(chosen, type);
+        List<Option> options = element.operatorClassOptions();
+        if (!options.isEmpty()
+                && (chosen.method().equals(OperatorClass.GIN)
+                        || !SIGNATURE_CLASSES.contains(chosen.name()))) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "operator class " + chosen.name() + " has no options");
+        }
         return new ColumnClass(
-                chosen.name(), IndexOptions.ofClass(chosen, element.operatorClassOptions()));
+                chosen.name(),
+                WrittenParameters.ofOperatorClass(options, session).applyTo(List.of()));
     }
 
     /// An index after its columns have changed their types. A default class follows the type; any other must accept it.

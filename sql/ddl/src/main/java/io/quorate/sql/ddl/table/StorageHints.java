@@ -4,60 +4,20 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.AccessMethod.Capability;
-import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
-import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The clauses that tell PostgreSQL how to lay data out and mean nothing here. They are accepted with
-/// a notice so that its scripts run; this is the whole list.
+/// a notice so that its scripts run; storage parameters are in the package `parameter`.
 public final class StorageHints {
-    private static final Set<String> KNOWN =
-            Set.of(
-                    "autosummarize",
-                    "autovacuum_analyze_scale_factor",
-                    "autovacuum_analyze_threshold",
-                    "autovacuum_enabled",
-                    "autovacuum_freeze_max_age",
-                    "autovacuum_freeze_min_age",
-                    "autovacuum_freeze_table_age",
-                    "autovacuum_multixact_freeze_max_age",
-                    "autovacuum_multixact_freeze_min_age",
-                    "autovacuum_multixact_freeze_table_age",
-                    "autovacuum_vacuum_cost_delay",
-                    "autovacuum_vacuum_cost_limit",
-                    "autovacuum_vacuum_insert_scale_factor",
-                    "autovacuum_vacuum_insert_threshold",
-                    "autovacuum_vacuum_max_threshold",
-                    "autovacuum_vacuum_scale_factor",
-                    "autovacuum_vacuum_threshold",
-                    "buffering",
-                    "deduplicate_items",
-                    "fastupdate",
-                    "fillfactor",
-                    "gin_pending_list_limit",
-                    "log_autovacuum_min_duration",
-                    "pages_per_range",
-                    "parallel_workers",
-                    "toast_tuple_target",
-                    "user_catalog_table",
-                    "vacuum_index_cleanup",
-                    "vacuum_max_eager_freeze_failure_rate",
-                    "vacuum_truncate");
-
-    /// Before an option that is about long values only.
-    private static final String OF_LONG_VALUES = "toast.";
-
     /// The values of SET STORAGE and SET COMPRESSION.
     private static final Set<String> STORAGE_TYPES =
             Set.of("default", "plain", "external", "extended", "main");
@@ -65,18 +25,6 @@ public final class StorageHints {
     private static final Set<String> COMPRESSION_METHODS = Set.of("default", "pglz", "lz4");
 
     private StorageHints() {}
-
-    /// The options of CREATE TABLE without `oids = false`, which old dumps have.
-    public static List<Option> withoutOids(List<Option> options) {
-        for (Option option : options) {
-            if (option.name().equals("oids") && option.flag()) {
-                throw new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "tables declared WITH OIDS are not supported");
-            }
-        }
-        return options.stream().filter(option -> !option.name().equals("oids")).toList();
-    }
 
     static void accept(AlterAction.ColumnHint hint, TableDescriptor table, DdlSession session) {
         ColumnChanges.columnOf(table, hint.column().text());
@@ -109,20 +57,7 @@ public final class StorageHints {
         session.notice("01000", "\"" + hint + "\" has no effect");
     }
 
-    public static void accept(List<Option> options, @Nullable Name tablespace, DdlSession session) {
-        for (Option option : options) {
-            String name = option.name();
-            if (name.startsWith(OF_LONG_VALUES)) {
-                name = name.substring(OF_LONG_VALUES.length());
-            }
-            if (!KNOWN.contains(name)) {
-                throw new QuorateException(
-                                ErrorCode.INVALID_PARAMETER_VALUE,
-                                "unrecognized parameter \"" + option.name() + "\"")
-                        .withPosition(option.position());
-            }
-            session.notice("01000", "storage parameter \"" + option.name() + "\" has no effect");
-        }
+    public static void acceptTablespace(@Nullable Name tablespace, DdlSession session) {
         if (tablespace != null) {
             session.notice("01000", "tablespace \"" + tablespace.text() + "\" has no effect");
         }
@@ -137,12 +72,7 @@ public final class StorageHints {
     public static String accept(ObjectStatement.Tuning statement, DdlSession session) {
         QualifiedName name = statement.table();
         if (name != null) {
-            TableDescriptor table = Relations.findTable(name, session);
-            if (table == null) {
-                throw new QuorateException(
-                        ErrorCode.UNDEFINED_TABLE,
-                        "relation \"" + String.join(".", name.parts()) + "\" does not exist");
-            }
+            TableDescriptor table = Relations.requireTable(name, session);
             statement.keys().forEach(key -> session.definitions().key(key, false, table));
             if (statement.index() != null) {
                 requireIndex(statement.index(), table);
@@ -162,16 +92,8 @@ public final class StorageHints {
         if (table == null) {
             return false;
         }
-        IndexDescriptor index =
-                table.indexes().stream()
-                        .filter(each -> each.name().equals(name.last()))
-                        .findFirst()
-                        .orElse(null);
         switch (action) {
-            case AlterAction.SetStorage set -> alter(table, index, set.options(), false, session);
-            case AlterAction.ResetStorage reset ->
-                    alter(table, index, reset.options(), true, session);
-            case AlterAction.SetTablespace set -> accept(List.of(), set.tablespace(), session);
+            case AlterAction.SetTablespace set -> acceptTablespace(set.tablespace(), session);
             case AlterAction.ColumnHint hint ->
                     session.notice("01000", "\"" + hint.hint() + "\" has no effect");
             default -> {
@@ -179,22 +101,6 @@ public final class StorageHints {
             }
         }
         return true;
-    }
-
-    private static void alter(
-            TableDescriptor table,
-            @Nullable IndexDescriptor index,
-            List<Option> options,
-            boolean resets,
-            DdlSession session) {
-        if (index != null && index.offers(Capability.NEAREST_SEARCH)) {
-            VectorIndexes.alterOptions(table, index, options, resets, session);
-            return;
-        }
-        accept(options, null, session);
-        if (index != null) {
-            new KeptHints(session).alter(table, index, options, resets);
-        }
     }
 
     private static void requireIndex(Name index, TableDescriptor table) {

@@ -20,6 +20,7 @@ import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.ddl.backfill.DeferrableKeys;
 import io.quorate.sql.ddl.collation.IndexCollations;
+import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -807,7 +808,9 @@ public final class TableBuilder {
                     .withPosition(key.position());
         }
 
-        StorageHints.accept(HashSharding.others(key.storage()), key.tablespace(), session);
+        WrittenParameters parameters =
+                WrittenParameters.ofNewIndex(key.storage(), "btree", session);
+        StorageHints.acceptTablespace(key.tablespace(), session);
         add(
                 new Key(
                         key.name(),
@@ -816,8 +819,8 @@ public final class TableBuilder {
                         key.include().stream().map(Name::text).toList(),
                         deferral(key.deferral()),
                         key.nullsNotDistinct(),
-                        HashSharding.bucketsIn(key.storage()),
-                        new KeptHints(session).ofBtree(key.storage()),
+                        parameters.buckets(),
+                        parameters.applyTo(List.of()),
                         key.position()));
     }
 

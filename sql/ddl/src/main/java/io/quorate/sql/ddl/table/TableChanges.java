@@ -9,16 +9,12 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
-import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.publication.ReplicaIdentities;
 import io.quorate.sql.ddl.region.ColocationGroup.Member;
-import io.quorate.sql.ddl.region.PlacementOptions;
-import io.quorate.sql.ddl.region.ReferenceOption;
 import io.quorate.sql.ddl.region.RegionAdmin;
-import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.IdBlock;
 import io.quorate.sql.ddl.role.Ownership;
@@ -29,7 +25,6 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
-import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
@@ -65,37 +60,6 @@ public final class TableChanges {
             DdlSession session) {
         AlterAction action = step.getFirst();
         switch (action) {
-            case AlterAction.SetStorage(List<Option> options, int position)
-                    when HashSharding.isIn(options) -> {
-                apply(
-                        List.of(new AlterAction.SetStorage(HashSharding.others(options), position)),
-                        table,
-                        original,
-                        session);
-                HashSharding.setOnTable(table, HashSharding.bucketsIn(options), session);
-            }
-            case AlterAction.ResetStorage(List<Option> options, int position)
-                    when HashSharding.isIn(options) -> {
-                apply(
-                        List.of(
-                                new AlterAction.ResetStorage(
-                                        HashSharding.others(options), position)),
-                        table,
-                        original,
-                        session);
-                HashSharding.setOnTable(table, 0, session);
-            }
-            case AlterAction.ResetStorage(List<Option> options, int position)
-                    when UpgradeFindings.isIn(options) -> {
-                apply(
-                        List.of(
-                                new AlterAction.ResetStorage(
-                                        UpgradeFindings.others(options), position)),
-                        table,
-                        original,
-                        session);
-                UpgradeFindings.dismiss(table, session.changes());
-            }
             case AlterAction.AddColumn add -> addColumn(add, table, session);
             case AlterAction.DropColumn drop -> dropColumn(drop, table, session);
             case AlterAction.AddConstraint add ->
@@ -124,28 +88,8 @@ public final class TableChanges {
             case AlterAction.SplitAtRandom split -> regions.splitAtRandom(table, split, session);
             case AlterAction.Scatter _ -> scatter(List.of(table), session);
             case AlterAction.TransferLeader transfer -> transfer(List.of(table), transfer, session);
-            case AlterAction.SetStorage(List<Option> options, _) -> {
-                setStorage(
-                        options,
-                        TableReplicas.set(options, table.replicas(), meta),
-                        PlacementOptions.set(options, table.placement()),
-                        ReferenceOption.set(options, table),
-                        table,
-                        session);
-                new KeptHints(session).alter(current(session.changes(), table), options, false);
-            }
-            case AlterAction.ResetStorage(List<Option> options, _) -> {
-                setStorage(
-                        options,
-                        TableReplicas.reset(options, table.replicas()),
-                        PlacementOptions.reset(options, table.placement()),
-                        ReferenceOption.reset(options, table),
-                        table,
-                        session);
-                new KeptHints(session).alter(current(session.changes(), table), options, true);
-            }
             case AlterAction.SetTablespace set ->
-                    StorageHints.accept(List.of(), set.tablespace(), session);
+                    StorageHints.acceptTablespace(set.tablespace(), session);
             case AlterAction.SetTriggers set ->
                     new TriggerChanges(session).setState(set, table, false);
             case AlterAction.SetRowSecurity set -> new PolicyChanges(session).set(set, table);
@@ -169,6 +113,8 @@ public final class TableChanges {
             case AlterAction.AttachPartition _,
                     AlterAction.DetachPartition _,
                     AlterAction.AttachIndex _,
+                    AlterAction.SetStorage _,
+                    AlterAction.ResetStorage _,
                     AlterAction.Inherit _,
                     AlterAction.NoInherit _,
                     AlterAction.Unsupported _ ->
@@ -229,34 +175,6 @@ public final class TableChanges {
                         .inheritance(table.inheritance().withColumn(column.id(), true))
                         .build(),
                 session);
-    }
-
-    private void setStorage(
-            List<Option> options,
-            int replicas,
-            TablePlacement placement,
-            boolean isReference,
-            TableDescriptor table,
-            DdlSession session) {
-        StorageHints.accept(
-                PlacementOptions.others(TableReplicas.others(ReferenceOption.others(options))),
-                null,
-                session);
-        TableReplicas.refuseOfTemporary(table.schema(), replicas);
-        if (replicas != table.replicas()
-                || !placement.equals(table.placement())
-                || isReference != table.isReference()) {
-            SchemaTransaction changes = session.changes();
-            changes.lock(DdlLock.ALTER, table);
-            changes.put(
-                    current(changes, table)
-                            .change()
-                            .replicas(replicas)
-                            .placement(placement)
-                            .reference(isReference)
-                            .build());
-            PlacementOptions.check(current(changes, table), table.placement(), meta, session);
-        }
     }
 
     /// Adds a column with its keys. Its checks and foreign keys are steps of their own.

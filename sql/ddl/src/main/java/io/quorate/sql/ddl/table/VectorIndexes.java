@@ -1,23 +1,16 @@
 package io.quorate.sql.ddl.table;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.builtin.InstalledClasses;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.inverted.opclass.VectorClasses;
-import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
-import io.quorate.sql.row.VectorEntries;
 import io.quorate.sql.type.SqlType;
-import java.util.ArrayList;
 import java.util.List;
 
 /// What `USING hnsw` and `USING ivfflat` add to an index: its operator class and options, with
@@ -43,24 +36,28 @@ final class VectorIndexes {
 
     /// @param type of the index's column
     static IndexAttribute.Vector define(CreateIndex statement, SqlType type, DdlSession session) {
-        HashSharding.refuse(statement.storage(), "a vector index");
         String method = statement.method();
-        List<String> options = IndexOptions.ofIndex(method, statement.storage());
         IndexAttribute.Vector vector =
                 new IndexAttribute.Vector(
                         method,
                         InvertedIndexes.classOf(
                                         method, statement.elements().getFirst(), type, session)
                                 .name(),
-                        options);
+                        List.of());
         requireDimensions(vector, type);
-        if (vector.option("ef_construction", DEFAULT_CONSTRUCTION)
-                < 2 * vector.option("m", DEFAULT_CONNECTIONS)) {
+        return vector;
+    }
+
+    /// Throws 22023 if the options of a new vector index contradict each other.
+    static void checkOptions(IndexDescriptor index) {
+        IndexAttribute.Vector vector = index.attribute(IndexAttribute.Vector.class);
+        if (vector != null
+                && vector.option("ef_construction", DEFAULT_CONSTRUCTION)
+                        < 2 * vector.option("m", DEFAULT_CONNECTIONS)) {
             throw new QuorateException(
                     ErrorCode.INVALID_PARAMETER_VALUE,
                     "ef_construction must be greater than or equal to 2 * m");
         }
-        return vector;
     }
 
     /// Throws unless the table's vector indexes accept the types that their columns have now.
@@ -73,30 +70,6 @@ final class VectorIndexes {
                 requireDimensions(vector, type);
             }
         }
-    }
-
-    /// ALTER INDEX … SET or RESET. The options do not affect what is stored.
-    static void alterOptions(
-            TableDescriptor table,
-            IndexDescriptor index,
-            List<Option> options,
-            boolean resets,
-            DdlSession session) {
-        session.principal().requireOwner(Securable.of(table));
-        IndexAttribute.Vector old = VectorEntries.attributeOf(index);
-        List<String> kept = new ArrayList<>(old.options());
-        options.forEach(option -> kept.removeIf(each -> each.startsWith(option.name() + "=")));
-        if (!resets) {
-            kept.addAll(IndexOptions.ofIndex(old.method(), options));
-        }
-        SchemaTransaction changes = session.changes();
-        changes.lock(DdlLock.ALTER, table);
-        TableDescriptor current = Check.present(changes.known().table(table.oid()), "it is locked");
-        changes.put(
-                current.withIndex(
-                        index.with(
-                                new IndexAttribute.Vector(
-                                        old.method(), old.operatorClass(), kept))));
     }
 
     private static void requireDimensions(IndexAttribute.Vector vector, SqlType type) {

@@ -239,9 +239,18 @@ public final class TypeText {
         return type.name().startsWith("reg");
     }
 
-    /// `tr`, `YES`, ` on `: every beginning that is not ambiguous.
     private static boolean decodeBool(String text) {
-        String word = NumberText.stripBlanks(text).toLowerCase(Locale.ROOT);
+        Boolean value = booleanOf(NumberText.stripBlanks(text));
+        if (value == null) {
+            throw TypeErrors.invalidSyntax(SqlType.BOOL, text);
+        }
+        return value;
+    }
+
+    /// Reads `tr`, `YES`, `on` or any other unambiguous beginning of a truth value. Returns null
+    /// for other text.
+    public static @Nullable Boolean booleanOf(String text) {
+        String word = text.toLowerCase(Locale.ROOT);
         if (!word.isEmpty()) {
             if ("true".startsWith(word) || "yes".startsWith(word)) {
                 return true;
@@ -256,7 +265,7 @@ public final class TypeText {
                 return false;
             }
         }
-        throw TypeErrors.invalidSyntax(SqlType.BOOL, text);
+        return null;
     }
 
     /// 32 hexadecimal digits, in braces or not, with a hyphen after any group of four.
