@@ -16,7 +16,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
 import io.quorate.common.trace.Step;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.admission.WriteAdmission;
 import io.quorate.region.admission.WriteCost;
 import io.quorate.region.api.KeyError;
@@ -617,10 +616,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                 backoff.restartTimeout();
                 return new Next.TryLater();
             }
-            boolean mayDecline =
-                    target.equals(env.node()) || ClusterFeature.LARGE_REPLY_LIMIT.isActive(env);
-            return judge(
-                    route, target, call(target, mayDecline ? call.decliningLargeReply() : call));
+            return judge(route, target, call(target, call.decliningLargeReply()));
         }
 
         private Next judge(RegionLocation route, NodeId target, CallResult<RegionReply> result) {

@@ -108,7 +108,6 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private volatile KeyGroups keyGroups = KeyGroups.NONE;
     private volatile @Nullable KeyRange systemKeys;
     private final FlushLoop flushLoop;
-    private final SweepLoop sweepLoop;
     private final HistoryExpiry expiry;
     private final ReclaimLoop reclaimLoop;
     private final EngineMonitor monitor;
@@ -162,7 +161,6 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         // A flush lets the log before it go.
         monitor = new EngineMonitor(env, engine, groups.diskReserve(), flushLoop::flushSoon);
         admission = new WriteAdmission(env, groups, monitor::backlog);
-        sweepLoop = new SweepLoop(env, env.resourceUse().processors(), replicas::get);
         reclaimLoop = new ReclaimLoop(env, engine);
         context =
                 new ReplicaContext(
@@ -174,16 +172,12 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         programs,
                         flushLoop,
                         this::collected,
-                        options.garbageMin(),
                         strays::commit,
                         ReplicaMetrics.of(env.metrics()),
                         new OverdueNotices(),
                         new AtomicLong());
         expiry = new HistoryExpiry(context, replicas.values(), this::shrank);
-        env.metrics()
-                .gauge(
-                        "quorate_region_sweep_lag_seconds",
-                        () -> Math.max(sweepLoop.lagSeconds(), expiry.lagSeconds()));
+        env.metrics().gauge("quorate_region_sweep_lag_seconds", expiry::lagSeconds);
         recorder = new ClosedRecorder(env, groups);
         closer = new TimestampCloser(env, oracle, groups.changes().reader(), replicas, recorder);
         notices = new CommitNotices(env, groups, strays, replicas);
@@ -236,7 +230,6 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         started.start();
         opener = started;
         components.start(flushLoop::start, flushLoop::stop);
-        components.start(sweepLoop::start, sweepLoop::stop);
         components.start(expiry::start, expiry::stop);
         components.start(monitor::start, monitor::stop);
         components.start(() -> admission.start(replicas::get), admission::stop);
@@ -623,8 +616,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         return new StoreFence(context, replicas.values()).raise(marks.safePoint());
     }
 
-    private void collected(RegionId region) {
-        sweepLoop.wanted(region);
+    private void collected() {
         expiry.collected();
     }
 

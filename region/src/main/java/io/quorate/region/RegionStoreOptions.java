@@ -4,7 +4,6 @@ package io.quorate.region;
 ///     waiting for another transaction's lock is not counted
 /// @param flushIntervalNanos unflushed changes older than this are flushed, so that the log may go
 /// @param flushBytes as many unflushed bytes are flushed at once
-/// @param garbageMin fewer records written are worth a sweep only in a region that has few
 /// @param memoBytesMax the size of the column cache
 /// @param memoKeysMin the column cache takes no range with fewer keys
 /// @param rowCacheBytesMax how much there may be of rows that were read by their keys
@@ -12,7 +11,6 @@ public record RegionStoreOptions(
         long requestTimeoutNanos,
         long flushIntervalNanos,
         long flushBytes,
-        long garbageMin,
         long memoBytesMax,
         int memoKeysMin,
         long rowCacheBytesMax) {
@@ -30,6 +28,6 @@ public record RegionStoreOptions(
         long flushBytes = Math.clamp(storageMemoryBytes / 8, 64L << 20, 256L << 20);
         long share = Runtime.getRuntime().maxMemory() / HEAP_SHARE / nodes;
         return new RegionStoreOptions(
-                5_000_000_000L, 60_000_000_000L, flushBytes, 1_000, share, 256, share);
+                5_000_000_000L, 60_000_000_000L, flushBytes, share, 256, share);
     }
 }

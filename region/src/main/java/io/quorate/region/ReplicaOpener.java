@@ -136,9 +136,6 @@ final class ReplicaOpener implements ReplicaContext.Births {
                         replica.stateMachine()));
         replicas.put(region.id(), replica);
         groups.changes().mark(region.id().group());
-        if (replica.isSweepBehind()) {
-            context.sweeps().wanted(region.id());
-        }
         log.info("opened region={} epoch={} range={}", region.id(), region.epoch(), region.range());
     }
 

@@ -5,18 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
-import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine;
-import io.quorate.region.replica.concurrency.InstallBarrier;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.sim.SimWorld;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /// With the machine's threads: a simulation lets any exception fail the run.
@@ -40,51 +36,6 @@ class BackgroundLoopsTest {
                         RegionStoreOptions.of(1),
                         this::failOnce);
         loop.flushSoon();
-        loop.start();
-        assertThat(outcome.await(env, TIMEOUT_NANOS)).isEqualTo("retried");
-        loop.stop();
-    }
-
-    @Test
-    void regionsAreSweptSideBySideAndNotDuringAnInstall() {
-        InstallBarrier barrier = new InstallBarrier();
-        barrier.beginInstall();
-        assertThat(barrier.tryBeginPage()).isFalse();
-        barrier.endInstall();
-        AtomicInteger inside = new AtomicInteger();
-        SweepLoop loop =
-                new SweepLoop(
-                        env,
-                        16,
-                        _ -> {
-                            assertThat(barrier.tryBeginPage()).isTrue();
-                            if (inside.incrementAndGet() == 4) {
-                                outcome.complete("four at " + Priority.current());
-                            }
-                            outcome.await(env, TIMEOUT_NANOS);
-                            inside.decrementAndGet();
-                            barrier.endPage();
-                            return null;
-                        });
-        for (int region = 2; region < 6; region++) {
-            loop.wanted(new RegionId(region));
-        }
-        loop.start();
-        assertThat(outcome.await(env, TIMEOUT_NANOS)).isEqualTo("four at BULK");
-        loop.stop();
-    }
-
-    @Test
-    void aFailedSweepIsRetried() {
-        SweepLoop loop =
-                new SweepLoop(
-                        env,
-                        1,
-                        _ -> {
-                            failOnce();
-                            return null;
-                        });
-        loop.wanted(new RegionId(2));
         loop.start();
         assertThat(outcome.await(env, TIMEOUT_NANOS)).isEqualTo("retried");
         loop.stop();

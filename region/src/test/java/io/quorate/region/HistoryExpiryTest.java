@@ -2,14 +2,17 @@ package io.quorate.region;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.layout.Generation;
 import io.quorate.region.layout.VersionEngine;
+import io.quorate.region.testing.OldLayout;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
@@ -42,13 +45,24 @@ class HistoryExpiryTest extends ReshapedStores {
         assertThat(garbage()).isZero();
     }
 
+    @Test
+    void collectionTrimsTheIndexOfChanges() {
+        start();
+        commit("a", "listed");
+        run(1);
+        assertThat(changeIndexBytes()).isPositive();
+
+        collect(cluster.oracle().next());
+
+        await(() -> changeIndexBytes() == 0);
+    }
+
     /// RocksDB creates the history's column family only after the manual compactions under way.
     @Test
     void aSnapshotIsInstalledWhileTheFirstGenerationWaitsForTheEngine() {
-        clusterVersion = 5;
         start(NO_LOG_KEPT);
         run(2);
-        cluster.node(THREE).engine().flush();
+        OldLayout.rewrite(cluster.node(THREE).engine());
         cluster.losePower(THREE);
         commit("a", "missed");
         compactLogs();
@@ -60,7 +74,7 @@ class HistoryExpiryTest extends ReshapedStores {
                 compacted.await();
             }
         });
-        cluster.atVersion(6).restart(THREE);
+        cluster.restart(THREE);
         cluster.awaitRunning(THREE);
         await(waits::isDone);
 
@@ -98,6 +112,13 @@ class HistoryExpiryTest extends ReshapedStores {
         Timestamp start = cluster.oracle().next();
         send(page.first(), header -> new RegionRequest.Load(header, page, start, false));
         assertThat(cluster.counted("quorate_region_ingested_pages_total")).isPositive();
+    }
+
+    private long changeIndexBytes() {
+        ByteSlice prefix = ByteSlice.of('c');
+        try (EngineSnapshot now = cluster.node(TWO).engine().snapshot()) {
+            return now.countBytes(Family.STATE, prefix, prefix.prefixEnd(), Long.MAX_VALUE);
+        }
     }
 
     private long historyBytes() {

@@ -67,19 +67,6 @@ class MergeTest extends ReshapedStores {
     }
 
     @Test
-    void aRegionOfFewLargeRowsIsWorthSweeping() {
-        clusterVersion = 5;
-        start();
-        commit("a", "small");
-        assertThat(garbage()).isZero();
-
-        commit("a", "x".repeat(2 << 20));
-        commit("a", "small");
-
-        assertThat(garbage()).isEqualTo(3);
-    }
-
-    @Test
     void aManualBoundaryStaysAndAnAutomaticOneCanBecomeManual() {
         start();
         List<Mutation> load =

@@ -43,8 +43,7 @@ class RegionFaultsTest {
 
     /// Flushes often, so that restarts begin at different places of the log.
     private static final RegionStoreOptions OPTIONS =
-            new RegionStoreOptions(
-                    2_000_000_000L, 1_500_000_000L, 4 << 10, 1_000, 1 << 20, 1, 2 << 20);
+            new RegionStoreOptions(2_000_000_000L, 1_500_000_000L, 4 << 10, 1 << 20, 1, 2 << 20);
 
     @Test
     void countersHoldWhatWasAcknowledged() {
@@ -62,8 +61,7 @@ class RegionFaultsTest {
     void countersHoldWhatWasAcknowledgedThoughTheLogsAreCutShort() {
         SnapshotConfig tight = new SnapshotConfig(300, 200, 100, 64 << 10, 4, 10_000);
         RegionStoreOptions flushingOften =
-                new RegionStoreOptions(
-                        2_000_000_000L, 1_500_000_000L, 512, 1_000, 1 << 20, 1, 2 << 20);
+                new RegionStoreOptions(2_000_000_000L, 1_500_000_000L, 512, 1 << 20, 1, 2 << 20);
         long received = 0;
         for (long seed = 21; seed <= 28 || (received <= 2_000 && seed <= 40); seed++) {
             try (RegionCluster cluster =

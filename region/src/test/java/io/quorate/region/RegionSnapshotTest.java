@@ -45,7 +45,7 @@ class RegionSnapshotTest {
             new SnapshotConfig(300, 200, 4 << 10, 256 << 10, 4, 20_000);
 
     private static final RegionStoreOptions FLUSHING_OFTEN =
-            new RegionStoreOptions(5_000_000_000L, 1_500_000_000L, 512, 1_000, 1 << 20, 1, 2 << 20);
+            new RegionStoreOptions(5_000_000_000L, 1_500_000_000L, 512, 1 << 20, 1, 2 << 20);
 
     private static final NodeId AWAY = new NodeId(3);
 

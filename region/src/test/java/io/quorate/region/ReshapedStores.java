@@ -4,7 +4,6 @@ import static io.quorate.region.testing.RegionCluster.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.MemberChange;
@@ -53,8 +52,6 @@ abstract class ReshapedStores {
     boolean mergesManual;
     boolean keepsMembers;
 
-    int clusterVersion = VersionRange.SUPPORTED.newest();
-
     @AfterEach
     void closeCluster() {
         assertThat(cluster.world().halts()).isEmpty();
@@ -69,13 +66,12 @@ abstract class ReshapedStores {
         mergesManual = false;
         RegionStoreOptions options =
                 new RegionStoreOptions(
-                        5_000_000_000L, 60_000_000_000L, 64L << 20, 1_000, 1 << 20, 1, 2 << 20);
+                        5_000_000_000L, 60_000_000_000L, 64L << 20, 1 << 20, 1, 2 << 20);
         MergePolicy policy = (_, _, isManual) -> mergesManual || !isManual;
         cluster =
                 new RegionCluster(1, options, RegionFaults.NONE, snapshots)
                         .splitting(SOON)
-                        .merging(policy)
-                        .atVersion(clusterVersion);
+                        .merging(policy);
         if (keepsMembers) {
             cluster.keepingMembers();
         }

@@ -3,7 +3,6 @@ package io.quorate.tso;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
@@ -128,9 +127,6 @@ final class MetaClient implements ClusterMeta, ClusterClock {
 
     @Override
     public RunningTime runningTime() {
-        if (!ClusterFeature.STORED_COLLECTION.isActive(env)) {
-            return RunningTime.of(history());
-        }
         TsoReply reply = channel.ask(new TsoRequest.ReadRunningTime());
         if (reply instanceof TsoReply.Running(RunningTime time)) {
             return time;

@@ -141,7 +141,7 @@ final class OracleLeader {
 
     /// Raises a retired version to the oldest that a registering node supports. False if the node is to ask again.
     ///
-    /// It registers each member as supporting that version, so the log needs no entry that release 0.6.0 could not replay. Such a
+    /// It registers each member as supporting that version, so the log needs no entry that release 0.7.0 could not replay. Such a
     /// record must not overwrite the member's own. All registrations therefore pass here one at a time, and are proposed only
     /// afterwards.
     private boolean leaveRetiredVersion(long term, int target) {

@@ -7,7 +7,7 @@ package io.quorate.common.codec;
 /// `docs/internals/rpc.md`.
 public record VersionRange(int oldest, int newest) {
     /// Of this release. Older versions are retired: their data still opens, but no node runs at them.
-    public static final VersionRange SUPPORTED = new VersionRange(6, 8);
+    public static final VersionRange SUPPORTED = new VersionRange(7, 8);
 
     public boolean contains(int version) {
         return oldest <= version && version <= newest;

@@ -11,25 +11,6 @@ import io.quorate.common.error.QuorateException;
 /// extensions need no row. Delete a row with its gates once its version is the oldest supported one. See
 /// `docs/internals/rpc.md`.
 public enum ClusterFeature {
-    // These three are always active. Tests turn them off to write the data that an upgrade
-    // converts.
-    COMPUTED_DATA(6, "a record of the built-ins that computed a table's data"),
-    INDEX_RECORDS(6, "an index that records what it holds for each row"),
-    HISTORY_GENERATIONS(6, "a history that is stored in generations"),
-
-    STORAGE_CLAIMS(7, "a placement rule for storage that no table has yet"),
-    COPY_PROGRESS(7, "a report of how far the copying of replicas is"),
-    BUILD_DISK_SPACE(7, "a report of the free disk space beside a build's runs"),
-    PACED_BUILDS(7, "a scan task that says whether its build is concurrent"),
-    CARRIED_VALUES(7, "a log entry with the long values that its replicas would read"),
-    BLOCK_COUNTS(7, "a call whose handler counts the blocks that it reads"),
-    STORED_COLLECTION(
-            7, "a record of garbage collection's safe point, running time or dropped rows"),
-    LONG_VALUES(7, "a long value with keys of its own"),
-    LARGE_REPLY_LIMIT(7, "a read that declines a large reply"),
-    BACKSLASH_STRINGS(7, "standard_conforming_strings = off"),
-    STORAGE_HINTS(7, "a storage parameter that is only shown"),
-    RESTRICT_VIOLATION(7, "the error code of a RESTRICT action"),
     UNCHANGED_VALUES(8, "a logged update without the long values that it keeps"),
     LATER_NAMES(8, "an object with the name of a built-in"),
     WEIGHTED_SAMPLES(8, "a sample of a build's keys that has a weight"),

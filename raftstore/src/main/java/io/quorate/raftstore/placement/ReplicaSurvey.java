@@ -4,7 +4,6 @@ import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.event.Events;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
@@ -205,12 +204,10 @@ final class ReplicaSurvey {
     /// Only the coordinator of placement has any to report.
     private Map<NodeId, CopyProgress> askForCopies(Set<NodeId> answering) {
         Map<NodeId, CopyProgress> progress = new TreeMap<>();
-        if (ClusterFeature.COPY_PROGRESS.isActive(env)) {
-            new Broadcast<>(env, HealthWire.COPIES, LAG_TIMEOUT_NANOS, _ -> copies.progress())
-                    .ask(answering, true)
-                    .values()
-                    .forEach(all -> all.forEach(each -> progress.put(each.node(), each)));
-        }
+        new Broadcast<>(env, HealthWire.COPIES, LAG_TIMEOUT_NANOS, _ -> copies.progress())
+                .ask(answering, true)
+                .values()
+                .forEach(all -> all.forEach(each -> progress.put(each.node(), each)));
         return progress;
     }
 

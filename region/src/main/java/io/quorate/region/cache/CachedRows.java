@@ -41,18 +41,13 @@ public final class CachedRows {
 
     /// @param updates one for each key, in ascending order; asked for only if anything is cached
     void endWrite(Supplier<List<HeadUpdate>> updates) {
-        update(updates);
-        writes.incrementAndGet();
-    }
-
-    /// For garbage that a sweep has deleted. No answer depends on whether a head still has it.
-    public void update(Supplier<List<HeadUpdate>> updates) {
         if (isUsed || !spans.isEmpty()) {
             List<HeadUpdate> byKey = updates.get();
             int current = owner;
             byKey.forEach(update -> cache.update(current, update.key(), update));
             spans.update(byKey);
         }
+        writes.incrementAndGet();
     }
 
     void invalidateAll() {

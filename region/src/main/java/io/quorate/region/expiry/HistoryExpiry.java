@@ -4,7 +4,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Tasks;
-import io.quorate.common.version.ClusterFeature;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.layout.Generation;
 import io.quorate.region.layout.VersionEngine;
@@ -26,7 +26,7 @@ public final class HistoryExpiry {
     /// A replica that is removed may let a generation expire, and sends no notice.
     private static final long IDLE_NANOS = 60_000_000_000L;
 
-    /// The pause after a failure, and between the checks whether generations may be used.
+    /// The pause after a failure.
     private static final long RETRY_NANOS = 1_000_000_000L;
 
     private static final long INSTALL_WAIT_NANOS = 50_000_000L;
@@ -129,9 +129,6 @@ public final class HistoryExpiry {
     /// Does the next piece of work, and returns how long to wait afterwards.
     private long step() {
         if (!engine.usesGenerations() && !isPrepared) {
-            if (!ClusterFeature.HISTORY_GENERATIONS.isActive(env)) {
-                return RETRY_NANOS;
-            }
             // Before the page begins, or snapshots would wait as long as this does.
             engine.prepareGenerations();
             isPrepared = true;
@@ -160,15 +157,22 @@ public final class HistoryExpiry {
         return hasMore ? 0 : IDLE_NANOS;
     }
 
-    /// Begins a generation if it is time, and a purge if the oldest generation has expired.
+    /// Trims the change indexes, begins a generation if it is time, and begins a purge if the oldest
+    /// generation has expired.
     private void review() {
-        StoreProgress progress = readProgress();
+        StoreProgress progress;
+        try (EngineSnapshot now = engine.snapshot()) {
+            replicas.forEach(replica -> replica.trimChanges(now));
+            progress = progressIn(now);
+        }
         if (!engine.usesGenerations()
                 || (progress.wantsNewGeneration(engine.closedGenerations())
                         && !engine.isOpenGenerationEmpty())) {
             engine.beginGeneration(progress.newest());
             // Records may have been written since, to a region that had none.
-            progress = readProgress();
+            try (EngineSnapshot now = engine.snapshot()) {
+                progress = progressIn(now);
+            }
         }
         List<Generation> closed = engine.closedGenerations();
         noteDue((int) closed.stream().filter(progress::isDue).count());
@@ -180,9 +184,8 @@ public final class HistoryExpiry {
         needsReview = false;
     }
 
-    private StoreProgress readProgress() {
-        return new StoreProgress(
-                RegionRecords.readProgress(engine), new Timestamp(announced.get()));
+    private StoreProgress progressIn(EngineSnapshot now) {
+        return new StoreProgress(RegionRecords.readProgress(now), new Timestamp(announced.get()));
     }
 
     /// Returns whether a generation may be deleted. A full store does not wait for its replicas,

@@ -1,4 +1,4 @@
-/// Deletes a store's history by whole generations, from cluster version 6.
+/// Deletes a store's history by whole generations.
 ///
 /// A version is garbage once the commit that replaced it is older than its region's `collected`
 /// timestamp. It enters the open [generation][io.quorate.region.layout.Generation] when that commit

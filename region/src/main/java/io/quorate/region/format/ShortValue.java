@@ -10,13 +10,10 @@ public final class ShortValue {
     /// The limit in the locks of a prewrite of few keys. Their commit repeats such a value.
     public static final int BYTES_MAX = 255;
 
-    /// The same for a one-phase commit, and for a prewrite of many keys, from cluster version 4.
+    /// The same for a one-phase commit, and for a prewrite of many keys.
     /// Repeating the latter's values costs less than having each replica write them to DEFAULT, read
     /// them back and delete them.
     public static final int BULK_BYTES_MAX = 1 << 10;
-
-    /// The limit in a replaced version that a log entry carries at cluster version 6.
-    public static final int REPLACED_BYTES_MAX = 1 << 10;
 
     /// The limit in stored write records: 8 KiB of columns, and room for the row's header.
     public static final int STORED_BYTES_MAX = 9 << 10;

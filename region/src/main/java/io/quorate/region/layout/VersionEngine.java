@@ -34,8 +34,8 @@ public final class VersionEngine implements StorageEngine {
 
     private final StorageEngine stored;
 
-    /// A write reads the entries that it replaces. Appliers write disjoint keys, and share this lock. Sweeps
-    /// touch the same keys from other threads, and hold it exclusively.
+    /// A write reads the entries that it replaces. Appliers write disjoint keys, and share this lock. Expiry
+    /// touches the same keys from another thread, and holds it exclusively.
     private final TieredLock lock = new TieredLock();
 
     private final AtomicInteger openLoads = new AtomicInteger();
@@ -70,7 +70,7 @@ public final class VersionEngine implements StorageEngine {
     }
 
     /// Raises [#forgottenBefore]. The record is durable no later than the deletions that follow it.
-    /// For one thread, from cluster version 7.
+    /// For one thread.
     public void forgetBefore(Timestamp oldest) {
         Timestamp raised = Timestamp.max(forgottenBefore, oldest);
         EngineBatch batch = new EngineBatch();
@@ -122,7 +122,7 @@ public final class VersionEngine implements StorageEngine {
         writer.finish(List.of());
     }
 
-    /// Returns whether the history is kept in generations, which implies cluster version 6.
+    /// Returns whether the store has closed its first generation.
     public boolean usesGenerations() {
         return generations.isStarted();
     }
@@ -137,7 +137,7 @@ public final class VersionEngine implements StorageEngine {
     }
 
     /// Makes the first write to the generations' key space, which may wait for a long compaction and
-    /// is otherwise left to an applier. Call it from cluster version 6 on, and without holding a lock.
+    /// is otherwise left to an applier. Call it without holding a lock.
     public void prepareGenerations() {
         EngineBatch first = new EngineBatch();
         first.delete(Family.WRITE, Generation.KEY_SPACE);
@@ -225,11 +225,7 @@ public final class VersionEngine implements StorageEngine {
 
     @Override
     public void write(EngineBatch batch) {
-        if (!generations.isStarted() && deletesOnlyHistory(batch)) {
-            stored.write(batch);
-        } else {
-            write(List.of(KeyedWrites.of(batch)));
-        }
+        write(List.of(KeyedWrites.of(batch)));
     }
 
     /// Writes the batches of some regions as one.
@@ -249,33 +245,6 @@ public final class VersionEngine implements StorageEngine {
         } else {
             translate(regions);
         }
-    }
-
-    /// Whether a batch only deletes versions that newer ones have replaced, as most sweeps do. Those never return to the newest
-    /// section, so their deletion need not stop the appliers.
-    private boolean deletesOnlyHistory(EngineBatch batch) {
-
-        ByteSlice lastKey = null;
-        ByteSlice entry = null;
-        for (EngineBatch.Write write : batch.writes()) {
-            if (write.value() != null) {
-                return false;
-            }
-            if (write.family() == Family.WRITE) {
-                ByteSlice key = VersionKey.userKey(write.key());
-                entry =
-                        key.equals(lastKey)
-                                ? entry
-                                : stored.get(Family.WRITE, NewestSection.key(key));
-                lastKey = key;
-                if (entry == null
-                        || !NewestSection.commit(entry)
-                                .isAfter(VersionKey.timestamp(write.key()))) {
-                    return false;
-                }
-            }
-        }
-        return true;
     }
 
     private void translate(List<KeyedWrites> regions) {

@@ -38,11 +38,6 @@ public final class VersionSnapshot implements EngineSnapshot {
                         Timestamp.ZERO);
     }
 
-    /// As [VersionEngine#usesGenerations].
-    public boolean usesGenerations() {
-        return generations.isStarted();
-    }
-
     /// A cursor from user keys to the [entries][NewestSection] of their newest changes.
     ///
     /// @param tombstonesMax as for [#impatientCursor]; 0 for no limit

@@ -31,17 +31,14 @@ public final class LoggedWrites {
 
     private final MvccReader reader;
     private final VersionSnapshot snapshot;
-    private final boolean carriesLongValues;
     private final boolean isBulk;
     private final EngineBatch writes = new EngineBatch();
     private final List<@Nullable ByteSlice> replaced = new ArrayList<>();
     private long carriedBytes;
 
     /// @param reader with which the command was evaluated
-    /// @param carriesLongValues whether all replicas are at cluster version 7
-    public LoggedWrites(EngineBatch command, MvccReader reader, boolean carriesLongValues) {
+    public LoggedWrites(EngineBatch command, MvccReader reader) {
         this.reader = reader;
-        this.carriesLongValues = carriesLongValues;
         snapshot = reader.snapshot();
         isBulk = Priority.current().isBulk() || hasManyValues(command);
         for (Write write : command.writes()) {
@@ -87,9 +84,7 @@ public final class LoggedWrites {
     /// DEFAULT. If the value is too long for that, the record says so.
     private ByteSlice completed(ByteSlice versionKey, ByteSlice bytes) {
         // Each store decides where the value of a shared record is.
-        if (!carriesLongValues
-                || !WriteRecord.refersToValue(bytes)
-                || WriteRecord.isShared(bytes)) {
+        if (!WriteRecord.refersToValue(bytes) || WriteRecord.isShared(bytes)) {
             return bytes;
         }
         WriteRecord record = WriteRecord.decode(bytes);
@@ -127,11 +122,6 @@ public final class LoggedWrites {
             return entry;
         }
         ByteSlice inline = NewestSection.inlineValue(entry);
-        if (!carriesLongValues) {
-            return inline != null && inline.length() <= ShortValue.REPLACED_BYTES_MAX
-                    ? entry
-                    : null;
-        }
         if (WriteRecord.isKeptApart(NewestSection.record(entry))) {
             return entry;
         }

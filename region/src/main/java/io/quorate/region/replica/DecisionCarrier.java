@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.internal.Deadline;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.EngineBatch;
@@ -158,7 +157,7 @@ record DecisionCarrier(
                 reader.expect(latch.keys(), cached, machine.recordTimes());
                 DecidedWrites decided = DecidedWrites.assume(carried, reader);
                 guard.read(decided.read());
-                logged = completed(decided.followedBy(new EngineBatch()), reader);
+                logged = new LoggedWrites(decided.followedBy(new EngineBatch()), reader);
             }
             EngineBatch commits = logged.writes();
             if (commits.isEmpty()) {
@@ -177,12 +176,6 @@ record DecisionCarrier(
         } finally {
             latch.release();
         }
-    }
-
-    /// Completes writes for the log, as far as the cluster version allows.
-    LoggedWrites completed(EngineBatch writes, MvccReader reader) {
-        return new LoggedWrites(
-                writes, reader, ClusterFeature.CARRIED_VALUES.isActive(context.env()));
     }
 
     private static RegionEntry prepend(LoggedWrites commits, RegionEntry.Write entry) {

@@ -218,14 +218,10 @@ final class RegionMachine implements BatchingMachine {
                 : logged;
     }
 
-    /// How many versions were written since the region was last swept.
-    long unswept() {
-        return applied.unswept();
-    }
-
-    /// Returns whether the replica keeps its store's generations until it is collected further.
-    boolean holdsGenerations() {
-        return applied.hasRecordSince(retention.collected());
+    /// Returns the number of records for which the region asks to be collected. It is at least one
+    /// while the replica keeps its store's generations from expiring.
+    long garbage() {
+        return Math.max(applied.unswept(), applied.hasRecordSince(retention.collected()) ? 1 : 0);
     }
 
     List<RegionDescriptor> lastDivision() {
@@ -721,7 +717,6 @@ final class RegionMachine implements BatchingMachine {
                             applied.unswept() + written.unswept(),
                             Timestamp.max(applied.newest(), written.newest()));
             RegionRecords.putRetention(writes, descriptor.id(), retention);
-            RegionRecords.putSwept(writes, descriptor.id(), Timestamp.ZERO);
             reshape(
                     Math.max(descriptor.epoch().version(), source.epoch().version()) + 1,
                     new KeyRange(descriptor.range().start(), source.range().end()));

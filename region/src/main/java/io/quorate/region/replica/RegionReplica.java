@@ -44,12 +44,12 @@ import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
-import io.quorate.region.mvcc.SweepStep;
 import io.quorate.region.replica.ReplicaContext.Births;
 import io.quorate.region.replica.WritePipeline.Work;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.LockWaiters;
 import io.quorate.region.replica.concurrency.ReadGuard;
+import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.split.RegionLoad;
 import io.quorate.region.split.RegionSize;
@@ -83,7 +83,6 @@ public final class RegionReplica {
     private final Births births;
     private final GroupId groupId;
     private final RegionMachine machine;
-    private final Sweeper sweeper;
     private final Leadership leadership = new Leadership();
     private final Latches latches = new Latches();
     private final LockWaiters waiters = new LockWaiters(latches);
@@ -127,7 +126,6 @@ public final class RegionReplica {
         load = new RegionLoad(context.env().clock());
         guard = new ReadGuard(newestRead, context.readFloor(), this::markChanged);
         machine = new RegionMachine(context.data(), descriptor, new MachineListener());
-        sweeper = new Sweeper(context, machine);
         closed = new ClosedTimestamp(machine::appliedIndex);
     }
 
@@ -293,14 +291,10 @@ public final class RegionReplica {
         }
     }
 
-    /// Whether something is left to [sweep][#sweepPage].
-    public boolean isSweepBehind() {
-        return sweeper.isBehind();
-    }
-
-    /// Deletes the next page of versions that no read can see any more.
-    public SweepStep sweepPage() {
-        return sweeper.step();
+    /// Deletes the part of the [ChangeIndex] that no export can ask for any more.
+    public void trimChanges(EngineSnapshot now) {
+        ChangeIndex.trim(
+                context.engine(), now, machine.descriptor().id(), machine.retention().collected());
     }
 
     /// Has the log keep the locks that only this leader has, if it can within a second.
@@ -502,7 +496,7 @@ public final class RegionReplica {
         }
         return new Idle(
                 region.range(),
-                sweeper.garbage() > 0,
+                machine.garbage() > 0,
                 () ->
                         machine.lifecycle().isValid(stamp)
                                 && machine.descriptor().epoch().equals(region.epoch()));
@@ -668,7 +662,7 @@ public final class RegionReplica {
     private RegionReply collected() {
         return new RegionReply.Collected(
                 null,
-                sweeper.garbage(),
+                machine.garbage(),
                 machine.retention().collected(),
                 machine.descriptor().range().end());
     }
@@ -813,7 +807,7 @@ public final class RegionReplica {
 
         @Override
         public void collected(Timestamp collected) {
-            context.sweeps().wanted(machine.descriptor().id());
+            context.onCollected().run();
         }
 
         @Override

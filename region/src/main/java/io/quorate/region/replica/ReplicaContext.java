@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param programs what runs where the rows are
 /// @param written told how many bytes went into the engine
-/// @param sweeps told which regions have something to delete
-/// @param garbageMin how many records are worth that at least
+/// @param onCollected runs when a region has been collected further; must not block
 /// @param strayDecisions takes the decisions that this replica cannot log; must not block
 /// @param readFloor the timestamp up to which every region of the store counts as read
 public record ReplicaContext(
@@ -35,8 +34,7 @@ public record ReplicaContext(
         RegionFaults faults,
         RowPrograms programs,
         Written written,
-        Sweeps sweeps,
-        long garbageMin,
+        Runnable onCollected,
         Consumer<DecidedLocks> strayDecisions,
         ReplicaMetrics metrics,
         OverdueNotices overdueNotices,
@@ -80,10 +78,5 @@ public record ReplicaContext(
 
         /// The LOCK family may have changed.
         void locksChanged();
-    }
-
-    /// Has regions [swept][RegionReplica#sweepPage] before long. Must not block.
-    public interface Sweeps {
-        void wanted(RegionId region);
     }
 }

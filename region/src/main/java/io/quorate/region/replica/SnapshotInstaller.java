@@ -9,7 +9,6 @@ import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.replica.state.RegionRecords.Applied;
 import io.quorate.region.replica.state.RegionSnapshot;
 import io.quorate.region.replica.state.StoreData;
-import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +106,6 @@ record SnapshotInstaller(StoreData store, RegionMachine machine, RegionMachine.L
                 new Applied(snapshot.index(), snapshot.term(), label.unswept(), label.newest());
         EngineBatch records = new EngineBatch();
         RegionRecords.putRetention(records, id, label.retention());
-        RegionRecords.putSwept(records, id, Timestamp.ZERO);
         machine.changes().raiseFloor(records, label.newest());
         RegionRecords.putDescriptor(records, label.region());
         RegionRecords.putApplied(records, id, reached);

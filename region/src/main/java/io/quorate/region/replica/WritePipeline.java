@@ -511,7 +511,7 @@ final class WritePipeline {
                 EngineBatch writes = commits.followedBy(outcome.writes());
                 List<@Nullable ByteSlice> replaced = List.of();
                 if (ready.latchesAllKeys()) {
-                    LoggedWrites logged = carrier.completed(writes, reader);
+                    LoggedWrites logged = new LoggedWrites(writes, reader);
                     writes = logged.writes();
                     replaced = logged.replaced();
                 }

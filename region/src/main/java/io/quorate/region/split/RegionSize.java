@@ -29,7 +29,7 @@ public final class RegionSize {
 
     private static final long SURELY_LARGE_BYTES = 32 * PART_COUNT_BYTES;
 
-    /// A region is counted again once sweeps have removed this part of it.
+    /// A region is counted again once expiry has removed this part of it.
     private static final int SWEPT_SHARE = 8;
 
     /// An approximation lasts until so much was written, or for so many calls: compactions change the estimate too.
@@ -41,7 +41,7 @@ public final class RegionSize {
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong removals = new AtomicLong();
 
-    /// The bytes that sweeps have removed since `removals` last rose.
+    /// The bytes that expiry has removed since `removals` last rose.
     private final AtomicLong swept = new AtomicLong();
 
     /// Written by the thread that calls [#splitKeys].
@@ -124,7 +124,7 @@ public final class RegionSize {
         written.addAndGet(bytes);
     }
 
-    /// A sweep removed so many bytes. Small removals add up first, so that counting costs in proportion to what changed.
+    /// Counts the bytes that have expired. Small removals add up first, so that counting costs in proportion to what changed.
     public void shrank(long bytes) {
         Measure known = counted;
         if (known == null || swept.addAndGet(bytes) * SWEPT_SHARE >= known.bytes()) {
@@ -176,18 +176,6 @@ public final class RegionSize {
             approximated = known;
         }
         return known.bytes();
-    }
-
-    /// Whether the range has at most so many write records.
-    public boolean hasAtMost(KeyRange range, long records) {
-        try (EngineSnapshot snapshot = engine.snapshot();
-                Cursor cursor = snapshot.cursor(Family.WRITE, lower(range), upper(range))) {
-            cursor.seekToFirst();
-            for (long seen = 0; seen < records && cursor.valid(); seen++) {
-                cursor.next();
-            }
-            return !cursor.valid();
-        }
     }
 
     private long count(KeyRange range, long limit) {

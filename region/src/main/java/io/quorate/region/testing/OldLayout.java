@@ -15,7 +15,7 @@ import io.quorate.region.layout.VersionSnapshot;
 public final class OldLayout {
     private OldLayout() {}
 
-    /// Rewrites an idle store without generations, so that all records lie under version keys and
+    /// Rewrites an idle store, so that all records lie under version keys and
     /// only short values inside them.
     public static void rewrite(StorageEngine stored) {
         EngineBatch batch = new EngineBatch();
@@ -24,6 +24,7 @@ public final class OldLayout {
                     now, Family.WRITE, KeyRange.ALL, (key, record) -> add(key, record, batch));
         }
         batch.delete(Family.STATE, ByteSlice.of('f'));
+        batch.delete(Family.STATE, ByteSlice.of('h'));
         stored.deleteRange(Family.WRITE, ByteSlice.EMPTY, null);
         stored.write(batch);
         stored.flush();

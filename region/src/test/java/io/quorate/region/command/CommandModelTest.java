@@ -14,10 +14,9 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.TxnStatus;
 import io.quorate.region.layout.Converted;
-import io.quorate.region.mvcc.GarbageScan;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.ReadView;
@@ -89,7 +88,7 @@ class CommandModelTest {
     private static final class World {
         private final long seed;
         private final Random random;
-        private final StorageEngine engine = Converted.inMemory();
+        private final VersionEngine engine = Converted.inMemory();
         private final List<Txn> txns = new ArrayList<>();
         private final Map<Read, Integer> reads = new HashMap<>();
         private final List<Read> readOrder = new ArrayList<>();
@@ -254,21 +253,8 @@ class CommandModelTest {
                 }
             }
             retention = retention.raised(safePoint, true);
-            ByteSlice from = ByteSlice.EMPTY;
-            while (from != null) {
-                try (EngineSnapshot snapshot = engine.snapshot()) {
-                    GarbageScan.Page page =
-                            GarbageScan.page(
-                                    snapshot,
-                                    new KeyRange(from, null),
-                                    retention.collected(),
-                                    1 + random.nextInt(9),
-                                    null);
-                    engine.write(page.garbage());
-                    deleted += page.garbage().writes().size();
-                    from = page.resumeAt();
-                }
-            }
+            deleted += Converted.expire(engine, retention.collected());
+            engine.beginGeneration(Timestamp.ZERO);
         }
 
         private void settleOlder(ByteSlice key) {

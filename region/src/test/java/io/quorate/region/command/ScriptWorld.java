@@ -19,15 +19,14 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
-import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.api.TxnStatus;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.Converted;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.DecidedLocks;
-import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeScan;
@@ -55,7 +54,7 @@ final class ScriptWorld {
     private static final RegionHeader HEADER =
             new RegionHeader(new RegionId(2), new RegionEpoch(1, 1));
 
-    private final StorageEngine engine = new VersionEngine(new MemoryEngine(new MemoryStorage()));
+    private final VersionEngine engine = new VersionEngine(new MemoryEngine(new MemoryStorage()));
     private final HeldLocks held;
     private Retention retention = Retention.ALL;
 
@@ -137,6 +136,10 @@ final class ScriptWorld {
                 retention = retention.raised(line.time("at"), false);
                 yield List.of("ok");
             }
+            case "close_generation" -> {
+                engine.beginGeneration(Timestamp.ZERO);
+                yield List.of();
+            }
             case "collect" -> collect(line);
             case "get" -> get(line);
             case "scan" -> scan(line);
@@ -146,22 +149,10 @@ final class ScriptWorld {
         };
     }
 
-    /// Sweeps in pages of as few records as may be.
+    /// Expires the generations that `close_generation` has closed before the timestamp.
     private List<String> collect(ScriptLine line) {
         retention = retention.raised(line.time("at"), true);
-        ByteSlice from = ByteSlice.EMPTY;
-        int deleted = 0;
-        while (from != null) {
-            try (EngineSnapshot snapshot = engine.snapshot()) {
-                GarbageScan.Page page =
-                        GarbageScan.page(
-                                snapshot, new KeyRange(from, null), retention.collected(), 1, null);
-                engine.write(page.garbage());
-                deleted += page.garbage().writes().size();
-                from = page.resumeAt();
-            }
-        }
-        return List.of(deleted + " deleted");
+        return List.of(Converted.expire(engine, retention.collected()) + " deleted");
     }
 
     private List<String> validate(ScriptLine line) {

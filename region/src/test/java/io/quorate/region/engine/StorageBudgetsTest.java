@@ -26,7 +26,6 @@ import io.quorate.region.command.WriteCommand;
 import io.quorate.region.layout.Converted;
 import io.quorate.region.layout.KeyedWrites;
 import io.quorate.region.layout.VersionEngine;
-import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.LoggedWrites;
 import io.quorate.region.mvcc.MvccReader;
@@ -55,7 +54,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 
-/// Counts what RocksDB does for reads, unique checks, sweeps and exports, by its own counters.
+/// Counts what RocksDB does for reads, unique checks, expiry and exports, by its own counters.
 class StorageBudgetsTest {
     @TempDir Path directory;
 
@@ -163,7 +162,7 @@ class StorageBudgetsTest {
             try (EngineSnapshot before = table.engine.snapshot();
                     MvccReader leader = new MvccReader(before, KeyRange.ALL)) {
                 EngineBatch writes = table.evaluate(table.prewrite(puts, true), before).writes();
-                LoggedWrites logged = new LoggedWrites(writes, leader, true);
+                LoggedWrites logged = new LoggedWrites(writes, leader);
                 KeyedWrites keyed = new KeyedWrites(logged.writes(), logged.replaced());
 
                 assertThat(table.count(_ -> table.engine.write(List.of(keyed))).operations())
@@ -173,9 +172,9 @@ class StorageBudgetsTest {
     }
 
     @Test
-    void sweepsAndIncrementalExportsCostWhatChanged() {
+    void expiryAndIncrementalExportsCostWhatChanged() {
         List<Work> exports = new ArrayList<>();
-        List<Work> sweeps = new ArrayList<>();
+        List<Work> expiries = new ArrayList<>();
         for (int rows : List.of(2_000, 20_000)) {
             try (Table table = new Table("rows" + rows, true)) {
                 table.write(IntStream.range(0, rows).map(i -> 2 * i), 400, Origin.ONE_PHASE);
@@ -207,23 +206,15 @@ class StorageBudgetsTest {
                             assertThat(Stream.generate(page::next).takeWhile(more -> more).count())
                                     .isEqualTo(40);
                         }));
-                sweeps.add(
-                        table.count(snapshot ->
-                                assertThat(
-                                                GarbageScan.page(
-                                                                snapshot,
-                                                                KeyRange.ALL,
-                                                                table.now(),
-                                                                1 << 20,
-                                                                null)
-                                                        .garbage()
-                                                        .writes())
-                                        .filteredOn(write -> write.family() == Family.WRITE)
-                                        .hasSize(20)));
+                table.engine.beginGeneration(Timestamp.ZERO);
+                expiries.add(
+                        table.count(_ ->
+                                assertThat(table.engine.purgePage(KeyRange.ALL).records())
+                                        .isEqualTo(20)));
             }
         }
         assertGrowsAtMost(exports, 2);
-        assertGrowsAtMost(sweeps, 2);
+        assertGrowsAtMost(expiries, 2);
     }
 
     @Test

@@ -233,7 +233,7 @@ final class HistoryBudgetsTest {
         LoggedWrites logged;
         try (VersionSnapshot now = engine.snapshot();
                 MvccReader leader = new MvccReader(now, KeyRange.ALL)) {
-            logged = new LoggedWrites(batch, leader, true);
+            logged = new LoggedWrites(batch, leader);
         }
         gets = getsBefore;
         engine.write(List.of(new KeyedWrites(logged.writes(), logged.replaced())));

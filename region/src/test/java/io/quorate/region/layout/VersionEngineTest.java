@@ -21,7 +21,6 @@ import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.format.WriteRecord.Kind;
 import io.quorate.region.mvcc.DecidedLocks;
-import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.LoggedWrites;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeScan;
@@ -45,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Compares the engine with one sorted map of all records, under writes, a conversion, files, sweeps, generations,
+/// Compares the engine with one sorted map of all records, under writes, a conversion, files, generations,
 /// copies and crashes.
 @Scaled
 class VersionEngineTest {
@@ -156,24 +155,6 @@ class VersionEngineTest {
         replaceByACarriedVersion(run);
 
         run.check();
-        run.checkNothingLeaks();
-    }
-
-    /// A store sweeps its history until it begins generations, while its leader may use them.
-    @Test
-    void aSweptCarriedVersionLeaksNoValue() {
-        Run run = new Run(1);
-        run.commit(key(6), Kind.PUT);
-        run.commit(key(7), Kind.PUT);
-
-        replaceByACarriedVersion(run);
-
-        run.safePoint = new Timestamp(run.time);
-        try (VersionSnapshot now = run.engine.snapshot()) {
-            run.engine.write(
-                    GarbageScan.page(now, KeyRange.ALL, run.safePoint, 99, null).garbage());
-        }
-
         run.checkNothingLeaks();
     }
 
@@ -504,7 +485,7 @@ class VersionEngineTest {
             }
             try (VersionSnapshot now = engine.snapshot();
                     MvccReader leader = new MvccReader(now, KeyRange.ALL)) {
-                LoggedWrites logged = new LoggedWrites(commit, leader, random.nextBoolean());
+                LoggedWrites logged = new LoggedWrites(commit, leader);
                 KeyedWrites entry =
                         random.nextInt(3) == 0
                                 ? KeyedWrites.of(commit)
@@ -556,7 +537,7 @@ class VersionEngineTest {
             }
         }
 
-        /// A file for a key of which the leader has no record, though this replica may not have swept it yet.
+        /// A file for a key of which the leader has no record, though this replica may not have expired it yet.
         void ingest() {
             ByteSlice key = key(random.nextInt(KEYS));
             if (valueAt(key, Timestamp.MAX) != null
@@ -591,10 +572,6 @@ class VersionEngineTest {
         }
 
         void collect(int pages) {
-            if (!engine.usesGenerations()) {
-                sweep(pages);
-                return;
-            }
             List<Generation> closed = engine.closedGenerations();
             if (closed.isEmpty() || !closed.getFirst().newest().isBefore(safePoint)) {
                 return;
@@ -615,34 +592,12 @@ class VersionEngineTest {
             assertThat(engine.purgePage(versionKeys).resumeAt()).isNull();
         }
 
-        void sweep(int pages) {
-            ByteSlice from = ByteSlice.EMPTY;
-            ByteSlice unjudged = null;
-            for (int left = pages; left > 0 && from != null; left--) {
-                try (VersionSnapshot snapshot = engine.snapshot()) {
-                    GarbageScan.Page page =
-                            GarbageScan.page(
-                                    snapshot,
-                                    new KeyRange(from, null),
-                                    safePoint,
-                                    1 + random.nextInt(9),
-                                    unjudged);
-
-                    engine.write(page.garbage());
-                    from = page.resumeAt();
-                    unjudged = page.unjudged();
-                }
-            }
-        }
-
         /// As a Raft snapshot to another store.
         void copy() {
             try (VersionSnapshot source = VersionSnapshot.of(memory.snapshot())) {
                 storage = new MemoryStorage();
                 open(engine == null);
-                if (engine != null
-                        && random.nextBoolean()
-                        && (source.usesGenerations() || random.nextInt(4) == 0)) {
+                if (engine != null && random.nextBoolean()) {
                     engine.beginGeneration(Timestamp.ZERO);
                 }
                 try (BulkLoad load =
@@ -819,17 +774,13 @@ class VersionEngineTest {
                 restart(false);
             }
             safePoint = new Timestamp(time);
-            if (engine.usesGenerations()) {
-                engine.beginGeneration(new Timestamp(time - 1));
-                while (!engine.closedGenerations().isEmpty()) {
-                    safePoint = new Timestamp(time + 1);
-                    purge(KeyRange.ALL);
-                    engine.dropOldestGeneration();
-                }
-                assertThat(memory.estimateBytes(Family.WRITE, Generation.KEY_SPACE, null)).isZero();
-            } else {
-                sweep(1_000);
+            engine.beginGeneration(new Timestamp(time - 1));
+            while (!engine.closedGenerations().isEmpty()) {
+                safePoint = new Timestamp(time + 1);
+                purge(KeyRange.ALL);
+                engine.dropOldestGeneration();
             }
+            assertThat(memory.estimateBytes(Family.WRITE, Generation.KEY_SPACE, null)).isZero();
             safePoint = new Timestamp(time);
             check();
             try (VersionSnapshot snapshot = engine.snapshot();

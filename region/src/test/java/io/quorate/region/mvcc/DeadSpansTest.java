@@ -21,6 +21,7 @@ import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.format.WriteRecord.Kind;
+import io.quorate.region.layout.Converted;
 import io.quorate.region.layout.KeyedWrites;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.skip.DeadSpans;
@@ -164,11 +165,20 @@ class DeadSpansTest {
     void tombstonesOfRowsAndLocksAreCrossedOnceAndByNoLookup() {
         try (RocksEngine engine = RocksEngine.open(directory, 64 << 20)) {
             Replica replica = new Replica(engine);
-            replica.write(replica.versions(1, 1_001, Kind.PUT));
+            EngineBatch rows = replica.versions(1, 1_000, Kind.PUT);
+            replica.write(rows);
+            replica.write(replica.versions(1_000, 1_001, Kind.PUT));
             replica.write(replica.locks(1, 1_000, LockKind.DELETE));
             replica.write(replica.locks(1, 1_000, null));
-            replica.write(replica.versions(1, 1_000, Kind.DELETE));
-            replica.collect(replica.now(), 2_048);
+            EngineBatch markers = replica.versions(1, 1_000, Kind.DELETE);
+            replica.write(markers);
+            // Releases before 0.6.0 deleted single records, which left tombstones in the first
+            // generation.
+            EngineBatch swept = new EngineBatch();
+            for (EngineBatch records : List.of(rows, markers)) {
+                records.writes().forEach(record -> swept.delete(Family.WRITE, record.key()));
+            }
+            replica.writer.write(swept);
 
             assertThat(replica.first(replica.now(), false)).isEqualTo(key(1_000));
             assertThat(replica.detours).hasSize(2);
@@ -184,21 +194,6 @@ class DeadSpansTest {
             assertThat(replica.detours.getLast())
                     .isEqualTo(KeyRange.prefix(VersionKey.prefix(key(0))));
         }
-    }
-
-    @Test
-    void aSweepOfAHotKeyLooksAtLittleMoreThanItsGarbage() {
-        Replica replica = new Replica(new MemoryEngine(new MemoryStorage()));
-        Timestamp safePoint = Timestamp.ZERO;
-        for (int version = 0; version < 3_000; version++) {
-            replica.write(replica.versions(0, 1, Kind.PUT));
-            safePoint = version == 300 ? replica.now() : safePoint;
-        }
-
-        assertThat(replica.collect(safePoint, 30)).isBetween(300L, 450L);
-
-        assertThat(replica.first(safePoint, false)).isEqualTo(key(0));
-        assertThat(replica.collect(safePoint, 30)).as("no garbage is left").isLessThan(10);
     }
 
     private static ByteSlice key(int number) {
@@ -285,28 +280,6 @@ class DeadSpansTest {
             known.endWrite(List::of);
         }
 
-        /// Returns how many records it looked at.
-        long collect(Timestamp safePoint, int pageRecords) {
-            long records = 0;
-            ByteSlice unjudged = null;
-            for (ByteSlice from = ByteSlice.EMPTY; from != null; ) {
-                try (EngineSnapshot snapshot = engine.snapshot()) {
-                    GarbageScan.Page page =
-                            GarbageScan.page(
-                                    snapshot,
-                                    new KeyRange(from, null),
-                                    safePoint,
-                                    pageRecords,
-                                    unjudged);
-                    writer.write(page.garbage());
-                    records += page.records();
-                    from = page.resumeAt();
-                    unjudged = page.unjudged();
-                }
-            }
-            return records;
-        }
-
         ByteSlice first(Timestamp read, boolean reverse) {
             KeyRange table = KeyRange.prefix(ByteSlice.utf8("1"));
             try (DeadSpans.Reader reader = known.dead().register(deadKeys);
@@ -385,7 +358,8 @@ class DeadSpansTest {
                 collected = Math.max(collected, replica.time - 4 - 4L * random.nextInt(6));
                 Timestamp safePoint = new Timestamp(collected);
                 List<KeyValue> before = rowsAt(safePoint);
-                replica.collect(safePoint, 1 + random.nextInt(keys));
+                Converted.expire(replica.writer, safePoint);
+                replica.writer.beginGeneration(Timestamp.ZERO);
                 assertThat(rowsAt(safePoint)).isEqualTo(before);
             }
             read();

@@ -1,7 +1,6 @@
 package io.quorate.region.testing;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -27,7 +26,6 @@ import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -52,8 +50,7 @@ public final class RegionCluster implements AutoCloseable {
 
     /// As it stands, but that the fewest rows are remembered.
     private static final RegionStoreOptions OPTIONS =
-            new RegionStoreOptions(
-                    5_000_000_000L, 60_000_000_000L, 64L << 20, 1_000, 1 << 20, 1, 2 << 20);
+            new RegionStoreOptions(5_000_000_000L, 60_000_000_000L, 64L << 20, 1 << 20, 1, 2 << 20);
 
     private final SimWorld world;
     private final RegionStoreOptions options;
@@ -64,7 +61,6 @@ public final class RegionCluster implements AutoCloseable {
     private final TreeMap<NodeId, MemoryEngine> engines = new TreeMap<>();
     private final CountingOracle oracle = new CountingOracle();
     private boolean keepsMembers;
-    private int clusterVersion = VersionRange.SUPPORTED.newest();
     private final Set<NodeId> rebuilt = new HashSet<>();
     private SplitConfig split = SplitConfig.STANDARD;
     private MergePolicy mergePolicy = MergePolicy.KEEP_MANUAL;
@@ -312,28 +308,7 @@ public final class RegionCluster implements AutoCloseable {
         return null;
     }
 
-    /// Has the nodes that start from now on run at a cluster version.
-    public RegionCluster atVersion(int version) {
-        clusterVersion = version;
-        return this;
-    }
-
-    private Env withClusterVersion(Env env) {
-        int version = clusterVersion;
-        InvocationHandler handler =
-                (_, method, arguments) ->
-                        method.getName().equals("clusterVersion")
-                                ? version
-                                : method.invoke(env, arguments);
-        return version == env.clusterVersion()
-                ? env
-                : (Env)
-                        Proxy.newProxyInstance(
-                                Env.class.getClassLoader(), new Class<?>[] {Env.class}, handler);
-    }
-
-    private void boot(Env machine) {
-        Env env = withClusterVersion(machine);
+    private void boot(Env env) {
         MemoryStorage storage = storages.get(env.node());
         if (storage == null) {
             throw new AssertionError("no storage for " + env.node());

@@ -34,8 +34,8 @@ public final class VersionMigration {
     private static final long RETRY_NANOS = 200_000_000L;
     private static final int RETRIES_PER_NOTICE = 25;
 
-    /// A node consents by answering. The name includes the target, because release 0.6.0 answers
-    /// `migration-consent-5` at every start, even while it holds version 5.
+    /// A node consents by answering. The name includes the target, because release 0.7.0 answers
+    /// `migration-consent-6` at every start, even while it holds version 6.
     static final Service<Boolean, Boolean> CONSENT =
             new Service<>(
                     "migration-consent-" + TARGET,

@@ -5,7 +5,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Periodic;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
@@ -182,8 +181,9 @@ public final class GarbageCollector implements GarbageCollection {
                 visited.ranges(),
                 rest -> {
                     Told region = askAt(rest.start());
-                    return isCollectedAlong(region)
-                                    || isWorthIt(region, horizon)
+                    // A store drops a generation only when all its regions have passed it, so they
+                    // keep in step.
+                    return region.garbage() > 0
                                     || (deadKeys.intersects(region.range())
                                             && horizon.isAfter(region.answer().collected()))
                             ? collectAt(rest.start(), horizon, true)
@@ -193,7 +193,7 @@ public final class GarbageCollector implements GarbageCollection {
                 dead.stream().filter(passes::reached).toList(),
                 rest -> ask(rest.start(), header -> new RegionRequest.Destroy(header, rest)));
         List<KeyRange> destroyed = dead.stream().filter(passes::reached).toList();
-        if (passes.reached(KeyRange.ALL) && ClusterFeature.HISTORY_GENERATIONS.isActive(env)) {
+        if (passes.reached(KeyRange.ALL)) {
             fences.collectedEverywhere(horizon);
         }
         graveyard.buried(destroyed);
@@ -258,24 +258,12 @@ public final class GarbageCollector implements GarbageCollection {
         }
     }
 
-    /// Whether there may be much to delete that the last sweep had to leave: it is not worth going through
-    /// a region for the versions of a few seconds.
+    /// Returns whether a region's garbage asks for a round. A round writes to all regions with
+    /// garbage, so rounds are a quarter of the history window apart.
     private boolean isWorthIt(Told region, Timestamp safePoint) {
-        Timestamp last = region.answer().collected();
-        long intervalMillis = config.keptMillis() / 2;
-        if (ClusterFeature.HISTORY_GENERATIONS.isActive(env)) {
-            // Generations expire later than single versions, so rounds are more frequent.
-            // One record asks for a round, which writes to all regions, so the last round counts.
-            last = Timestamp.max(last, collected);
-            intervalMillis /= 2;
-        }
-        return region.garbage() > 0 && safePoint.millis() - last.millis() >= intervalMillis;
-    }
-
-    /// Returns whether a region takes part in any round that happens. A store drops a generation
-    /// only when all its regions have passed it, so they keep in step.
-    private boolean isCollectedAlong(Told region) {
-        return region.garbage() > 0 && ClusterFeature.HISTORY_GENERATIONS.isActive(env);
+        Timestamp last = Timestamp.max(region.answer().collected(), collected);
+        return region.garbage() > 0
+                && safePoint.millis() - last.millis() >= config.keptMillis() / 4;
     }
 
     /// Asks how much garbage there is, and changes nothing.

@@ -3,7 +3,6 @@ package io.quorate.txn.collect;
 import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.internal.CollectionSurvey;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -11,10 +10,8 @@ import io.quorate.tso.internal.SafePoints;
 import io.quorate.tso.internal.SafePoints.Marks;
 import io.quorate.txn.call.RegionCalls;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/// Fences the regions with one call to each node, and finds those that need no visit. Below cluster
-/// version 7 it does nothing, and all regions are visited.
+/// Fences the regions with one call to each node, and finds those that need no visit.
 record NodeFences(Env env, TimestampOracle oracle) {
     /// The keys that the nodes have answered for; see [CollectionSurvey].
     record Covered(RangeSet lockFree, RangeSet clean) {}
@@ -23,7 +20,7 @@ record NodeFences(Env env, TimestampOracle oracle) {
     /// nodes also learn how far the cluster is collected.
     Covered raise(Timestamp safePoint, List<NodeId> nodes) {
         Covered covered = new Covered(new RangeSet(), new RangeSet());
-        SafePoints stored = stored();
+        SafePoints stored = SafePoints.of(oracle);
         if (stored != null) {
             Timestamp collected = stored.raise(new Marks(safePoint, Timestamp.ZERO)).collected();
             new Broadcast<>(env, CollectionSurvey.SERVICE, RegionCalls.TIMEOUT_NANOS)
@@ -38,13 +35,9 @@ record NodeFences(Env env, TimestampOracle oracle) {
 
     /// Records that every region with garbage has logged its collection up to a timestamp.
     void collectedEverywhere(Timestamp horizon) {
-        SafePoints stored = stored();
+        SafePoints stored = SafePoints.of(oracle);
         if (stored != null) {
             stored.raise(new Marks(horizon, horizon));
         }
-    }
-
-    private @Nullable SafePoints stored() {
-        return ClusterFeature.STORED_COLLECTION.isActive(env) ? SafePoints.of(oracle) : null;
     }
 }

@@ -95,7 +95,7 @@ final class ProtocolWorld implements AutoCloseable {
                 new RegionCluster(
                         seed,
                         new RegionStoreOptions(
-                                5_000 * MILLI, 60_000 * MILLI, 64L << 20, 1, 1 << 20, 1, 2 << 20),
+                                5_000 * MILLI, 60_000 * MILLI, 64L << 20, 1 << 20, 1, 2 << 20),
                         new RegionFaults(false, disabled));
         stores.splitting(MERGING_SOON)
                 .merging((_, right, _) -> right.start().equals(merging))

@@ -22,7 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The keys that a replica has changed, by commit timestamp, so that an incremental export reads only those. Each applied
-/// batch adds one record to STATE, and sweeps remove the old ones.
+/// batch adds one record to STATE, and collection removes the old ones.
 ///
 /// The index is local to the replica, and complete only after its *floor*. The floor rises whenever versions arrive without
 /// their keys being listed: by a split, a merge or a snapshot, or under a release without the index.
@@ -134,19 +134,19 @@ public final class ChangeIndex {
         EngineBatch batch = new EngineBatch();
         RegionRecords.deleteChangeFloor(batch, region);
         engine.write(batch);
-        trim(engine, region, Timestamp.MAX);
+        try (EngineSnapshot now = engine.snapshot()) {
+            trim(engine, now, region, Timestamp.MAX);
+        }
     }
 
-    /// Deletes the lists of a region up to a timestamp.
-    public static void trim(StorageEngine engine, RegionId region, Timestamp until) {
+    /// Deletes the lists of a region up to a timestamp, if a snapshot of the engine has any.
+    public static void trim(
+            StorageEngine engine, EngineSnapshot now, RegionId region, Timestamp until) {
         ByteSlice lower = key(region, Timestamp.ZERO, 0);
         ByteSlice upper = endOf(region, until);
-        try (EngineSnapshot now = engine.snapshot()) {
-            if (now.countBytes(Family.STATE, lower, upper, 1) == 0) {
-                return;
-            }
+        if (now.countBytes(Family.STATE, lower, upper, 1) > 0) {
+            engine.deleteRange(Family.STATE, lower, upper);
         }
-        engine.deleteRange(Family.STATE, lower, upper);
     }
 
     private void add(EngineBatch batch, Timestamp newest, long index, ByteWriter spans) {

@@ -18,11 +18,10 @@ import io.quorate.region.mvcc.Retention;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What the family STATE holds of the regions: a descriptor and an applied mark for each; from when on they
-/// are there, its members, how far it looks back, its part in merges, and up to when this replica was swept. Of a
+/// are there, its members, how far it looks back, and its part in merges. Of a
 /// region that was merged away only a tombstone stays.
 public final class RegionRecords {
     private static final int VERSION = 1;
@@ -31,7 +30,10 @@ public final class RegionRecords {
     private static final int APPLIED_PREFIX = 'a';
     private static final int MEMBERS_PREFIX = 'm';
     private static final int RETENTION_PREFIX = 'r';
+
+    /// Earlier releases wrote this record, which is only deleted.
     private static final int SWEPT_PREFIX = 's';
+
     private static final int MERGE_PREFIX = 'g';
     private static final int CHANGE_FLOOR_PREFIX = 'i';
     private static final int TOMBSTONE_PREFIX = 't';
@@ -41,7 +43,7 @@ public final class RegionRecords {
 
     /// Up to which entry of its log a region's data reaches.
     ///
-    /// @param unswept how many records of WRITE were put since the last sweep that saw them all
+    /// @param unswept how many records of WRITE were put since the last collection that covered them all
     /// @param newest the greatest timestamp of such a record
     public record Applied(long index, long term, long unswept, Timestamp newest) {
         /// Where the log of every region begins. Not at zero: a replica that has none of the data a
@@ -63,21 +65,17 @@ public final class RegionRecords {
     public record Progress(RegionDescriptor descriptor, Applied applied, Retention retention) {}
 
     /// Reads the progress of all regions of a store, as of one moment.
-    public static List<Progress> readProgress(StorageEngine engine) {
+    public static List<Progress> readProgress(EngineSnapshot now) {
         List<Progress> regions = new ArrayList<>();
-        try (EngineSnapshot now = engine.snapshot()) {
-            for (RegionDescriptor region : readDescriptors(now)) {
-                ByteSlice applied = now.get(Family.STATE, key(APPLIED_PREFIX, region.id()));
-                regions.add(
-                        new Progress(
-                                region,
-                                decodeApplied(
-                                        Check.present(applied, "each region has an applied mark")),
-                                decodeRetention(
-                                        now.get(
-                                                Family.STATE,
-                                                key(RETENTION_PREFIX, region.id())))));
-            }
+        for (RegionDescriptor region : readDescriptors(now)) {
+            ByteSlice applied = now.get(Family.STATE, key(APPLIED_PREFIX, region.id()));
+            regions.add(
+                    new Progress(
+                            region,
+                            decodeApplied(
+                                    Check.present(applied, "each region has an applied mark")),
+                            decodeRetention(
+                                    now.get(Family.STATE, key(RETENTION_PREFIX, region.id())))));
         }
         return regions;
     }
@@ -242,19 +240,12 @@ public final class RegionRecords {
         return retention;
     }
 
-    /// This replica holds nothing any more that only reads before `swept` would see.
-    public static void putSwept(EngineBatch batch, RegionId region, Timestamp swept) {
-        putTimestamp(batch, key(SWEPT_PREFIX, region), swept);
-    }
-
-    public static Timestamp swept(StorageEngine engine, RegionId region) {
-        return Objects.requireNonNullElse(
-                timestamp(engine, key(SWEPT_PREFIX, region)), Timestamp.ZERO);
-    }
-
     /// See [ChangeIndex].
     static void putChangeFloor(EngineBatch batch, RegionId region, Timestamp floor) {
-        putTimestamp(batch, key(CHANGE_FLOOR_PREFIX, region), floor);
+        ByteWriter out = new ByteWriter(9);
+        out.putByte(VERSION);
+        out.putLong(floor.value());
+        batch.put(Family.STATE, key(CHANGE_FLOOR_PREFIX, region), out.toSlice());
     }
 
     static void deleteChangeFloor(EngineBatch batch, RegionId region) {
@@ -262,18 +253,7 @@ public final class RegionRecords {
     }
 
     static @Nullable Timestamp changeFloor(StorageEngine engine, RegionId region) {
-        return timestamp(engine, key(CHANGE_FLOOR_PREFIX, region));
-    }
-
-    private static void putTimestamp(EngineBatch batch, ByteSlice key, Timestamp timestamp) {
-        ByteWriter out = new ByteWriter(9);
-        out.putByte(VERSION);
-        out.putLong(timestamp.value());
-        batch.put(Family.STATE, key, out.toSlice());
-    }
-
-    private static @Nullable Timestamp timestamp(StorageEngine engine, ByteSlice key) {
-        ByteSlice bytes = engine.get(Family.STATE, key);
+        ByteSlice bytes = engine.get(Family.STATE, key(CHANGE_FLOOR_PREFIX, region));
         if (bytes == null) {
             return null;
         }

@@ -10,7 +10,7 @@ import io.quorate.region.replica.concurrency.InstallBarrier;
 ///
 /// @param ranges which replica owns which keys
 /// @param merged removes the replicas of regions that were merged away
-/// @param installs keeps sweeps away from snapshots that are being installed
+/// @param installs keeps the expiry of history away from snapshots that are being installed
 public record StoreData(
         VersionEngine engine,
         StoreRanges ranges,

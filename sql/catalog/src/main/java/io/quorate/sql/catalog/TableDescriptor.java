@@ -2,7 +2,6 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.part.CheckDescriptor;
@@ -92,6 +91,9 @@ public record TableDescriptor(
 
     /// The first cluster version that set [#modifiersChecked] in new tables.
     private static final int MODIFIERS_CHECKED_SINCE = 5;
+
+    /// The cluster version from which computed indexes have records.
+    private static final int INDEX_RECORDS_SINCE = 6;
 
     public TableDescriptor {
         columns = List.copyOf(columns);
@@ -186,7 +188,7 @@ public record TableDescriptor(
     public int builtInsOf(IndexDescriptor index) {
         int known = computed.indexesVersion();
         if (index.attribute(IndexAttribute.Recorded.class) != null) {
-            return Math.max(known, ClusterFeature.INDEX_RECORDS.since());
+            return Math.max(known, INDEX_RECORDS_SINCE);
         }
         // The upgrade never marks a table with an original key, so its creation did.
         return modifiersChecked && hasOriginalKey()

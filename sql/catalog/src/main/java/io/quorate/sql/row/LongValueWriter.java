@@ -3,7 +3,6 @@ package io.quorate.sql.row;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Shortcut;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.type.ValueCompression;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.internal.Transaction;
@@ -36,7 +35,7 @@ public final class LongValueWriter {
 
     /// Returns the threshold for the rows that a transaction writes now.
     public static int bytesMin(Env env, Transaction transaction) {
-        if (!transaction.hasAttachedKeys() || !ClusterFeature.LONG_VALUES.isActive(env)) {
+        if (!transaction.hasAttachedKeys()) {
             return NEVER;
         }
         return env.allows(Shortcut.INLINE_VALUES)

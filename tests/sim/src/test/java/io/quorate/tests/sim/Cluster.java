@@ -243,7 +243,6 @@ public final class Cluster {
                         REQUEST_TIMEOUT_NANOS,
                         random.between(100_000_000L, 10_000_000_000L),
                         FLUSH_BYTES,
-                        GARBAGE_MIN,
                         random.nextInt(4) * MEMO_BYTES,
                         1 + random.nextInt(3),
                         ROW_CACHE_BYTES);

@@ -4,7 +4,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Schema;
@@ -118,14 +117,9 @@ public final class Backfill {
         return statistics == null ? 0 : (long) statistics.rows();
     }
 
-    /// Returns an index that is about to be built, with [records][IndexRecords] if it needs them
-    /// and all nodes can maintain them.
-    public static IndexDescriptor recorded(
-            IndexDescriptor index, TableDescriptor table, SchemaTransaction changes) {
-        return IndexRecords.withRecorded(
-                index,
-                IndexRecords.isComputed(table, index)
-                        && changes.allows(ClusterFeature.INDEX_RECORDS));
+    /// Returns an index that is about to be built, with [records][IndexRecords] if it needs them.
+    public static IndexDescriptor recorded(IndexDescriptor index, TableDescriptor table) {
+        return IndexRecords.withRecorded(index, IndexRecords.isComputed(table, index));
     }
 
     /// Enters every row of `table` into `index`.

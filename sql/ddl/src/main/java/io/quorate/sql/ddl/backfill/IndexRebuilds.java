@@ -102,8 +102,7 @@ public final class IndexRebuilds {
         for (IndexDescriptor index : table.secondary()) {
             if (chosen.test(index)) {
                 IndexDescriptor rebuilt =
-                        Backfill.recorded(
-                                index.withStorage(session.newId(), 1), table, session.changes());
+                        Backfill.recorded(index.withStorage(session.newId(), 1), table);
                 // The copy that REINDEX CONCURRENTLY builds must have the classes of its original.
                 if (table.secondary().stream()
                         .allMatch(each -> each.state() == IndexDescriptor.State.VALID)) {

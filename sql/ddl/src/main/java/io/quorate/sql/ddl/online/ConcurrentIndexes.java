@@ -71,7 +71,7 @@ public final class ConcurrentIndexes {
         String name =
                 new ObjectNames(changes.known()).choose(table.schema(), old.name(), "", "ccnew");
         IndexDescriptor copy =
-                Backfill.recorded(old, table, changes)
+                Backfill.recorded(old, table)
                         .copyAs(changes.newId(), name)
                         .withStorage(changes.newId(), 1)
                         .withState(IndexDescriptor.State.DELETE_ONLY);

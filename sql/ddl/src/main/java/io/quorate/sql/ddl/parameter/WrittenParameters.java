@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.parameter;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.AccessMethod;
@@ -190,9 +189,7 @@ public final class WrittenParameters {
     public List<String> applyTo(List<String> before) {
         List<String> after = new ArrayList<>(before);
         for (Entry entry : entries) {
-            boolean isHint =
-                    entry.parameter.setter() == Stored.AS_HINT
-                            && session.changes().allows(ClusterFeature.STORAGE_HINTS);
+            boolean isHint = entry.parameter.setter() == Stored.AS_HINT;
             if (isHint || entry.parameter.setter() == Stored.AS_OPTION) {
                 String prefix = entry.parameter.name() + "=";
                 after.removeIf(each -> each.startsWith(prefix));

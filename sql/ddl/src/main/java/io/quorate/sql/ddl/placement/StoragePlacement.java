@@ -8,7 +8,6 @@ import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
@@ -71,9 +70,7 @@ public record StoragePlacement(
     /// Returns whether storage with this rule has to be claimed before it is written. A stored rule
     /// whose zones have no nodes for a majority gets no claim, so that its table can be rebuilt.
     public boolean needsClaim(PlacementRule rule) {
-        return rule.isConfined()
-                && ClusterFeature.STORAGE_CLAIMS.isActive(env)
-                && 2 * nodesIn(rule).size() > InheritedRules.replicasOf(rule);
+        return rule.isConfined() && 2 * nodesIn(rule).size() > InheritedRules.replicasOf(rule);
     }
 
     /// Returns claims for the confined storages that a change of the catalog drops or replaces. A rule

@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.recompute;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.Relation;
@@ -90,9 +89,6 @@ final class StatementChanges {
                                 .hasPrivilegesOf(computation.definer().ownerIn(after));
         Set<Aspect> aspects =
                 DefinitionFingerprint.liveChanges(computation, before, after, guesses);
-        if (!session.changes().allows(ClusterFeature.COMPUTED_DATA)) {
-            aspects.remove(Aspect.CODE);
-        }
         boolean isCheck =
                 computation.kind() == Computation.Kind.CHECK
                         || computation.kind() == Computation.Kind.DOMAIN_CHECK;

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.RecordTable;
 import io.quorate.txn.internal.StoredRecord;
@@ -68,8 +67,7 @@ final class OrphanedPrefixes {
     void save(Timestamp readAt) {
         boolean isCheckStored =
                 storedCheck != null && storedCheck.schemaVersion() == check.schemaVersion();
-        if (!ClusterFeature.STORED_COLLECTION.isActive(schemas.env())
-                || (orphans.equals(storedOrphans) && (orphans.isEmpty() || isCheckStored))) {
+        if (orphans.equals(storedOrphans) && (orphans.isEmpty() || isCheckStored)) {
             return;
         }
         Transaction writer = schemas.beginOptimistic();

@@ -321,10 +321,8 @@ public final class SchemaTransaction {
 
     /// Marks a new table as one in which upgrades have nothing to check.
     public TableDescriptor markedAsNew(TableDescriptor table) {
-        TableDescriptor marked = table.withModifiersChecked();
-        return allows(ClusterFeature.COMPUTED_DATA)
-                ? marked.withComputed(ComputedData.at(manager.env().clusterVersion()))
-                : marked;
+        return table.withModifiersChecked()
+                .withComputed(ComputedData.at(manager.env().clusterVersion()));
     }
 
     // Changing objects.

@@ -153,7 +153,7 @@ public final class IndexChanges {
         VectorIndexes.checkOptions(index);
         StorageHints.acceptTablespace(statement.tablespace(), session);
         index = IndexCollations.applied(statement, index, widened, session);
-        index = Backfill.recorded(index, widened, changes);
+        index = Backfill.recorded(index, widened);
         if (!isOnline || changes.temporary().has(table)) {
             add(changes, widened, index, session);
             return null;
@@ -203,7 +203,7 @@ public final class IndexChanges {
                         .withStorage(oid + 1, 1)
                         .withState(IndexDescriptor.State.VALID);
         TableDescriptor table = partition.withColumns(columns, nextId);
-        copy = Backfill.recorded(copy, table, changes);
+        copy = Backfill.recorded(copy, table);
         if (index.isPrimaryKey()) {
             refuseSecondPrimaryKey(partition, 0);
             putPrimaryKey(copy, partition, table, session);

@@ -13,7 +13,6 @@ import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
 import io.quorate.sql.internal.login.HostRules;
-import io.quorate.sql.parse.lex.BackslashStrings;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.textsearch.Configuration;
 import java.util.ArrayList;
@@ -300,10 +299,6 @@ public final class Settings {
             return;
         }
         authorizeReset(name);
-        if (key(name).equals(BackslashStrings.SETTING)
-                && "off".equals(ValueRule.onOrOff(key(value)))) {
-            requireFeature.accept(ClusterFeature.BACKSLASH_STRINGS);
-        }
         if (key(name).equals(REPLICATION_ROLE)
                 && !value.equalsIgnoreCase("origin")
                 && !isSuperuser.getAsBoolean()) {

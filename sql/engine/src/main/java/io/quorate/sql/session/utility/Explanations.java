@@ -7,7 +7,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.trace.BlockCounter;
 import io.quorate.common.trace.BlockReads;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.CompiledPlan;
@@ -32,7 +31,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +42,6 @@ final class Explanations {
     private final PrepareStatements prepared;
     private final LongSupplier clock;
     private final NodeId node;
-    private final BooleanSupplier canCountBlocks;
 
     Explanations(
             SessionScope session,
@@ -58,7 +55,6 @@ final class Explanations {
         this.prepared = prepared;
         this.clock = env.clock()::nanos;
         this.node = env.node();
-        this.canCountBlocks = () -> ClusterFeature.BLOCK_COUNTS.isActive(env);
     }
 
     /// Null for an option that was not written.
@@ -183,10 +179,7 @@ final class Explanations {
         }
         summary.put("Planning Time", (planned - start) / 1e6);
         PlanReport report;
-        BlockCounter blocks =
-                options.measures() && options.buffers() && canCountBlocks.getAsBoolean()
-                        ? new BlockCounter()
-                        : null;
+        BlockCounter blocks = options.measures() && options.buffers() ? new BlockCounter() : null;
         if (options.measures()) {
             long roundTripsBefore = Trace.current().roundTrips();
             ForwardedResult forwarded;

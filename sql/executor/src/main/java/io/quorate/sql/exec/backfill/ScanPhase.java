@@ -3,7 +3,6 @@ package io.quorate.sql.exec.backfill;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.exec.spill.FileQuota;
 import io.quorate.sql.internal.job.TaskQueue;
@@ -119,8 +118,7 @@ final class ScanPhase {
                         build.sizes().sampleBytes(),
                         build.limits().quotaBytes(),
                         build.limits().fileQuota().bytesMax(),
-                        ClusterFeature.PACED_BUILDS.isActive(build.node().env())
-                                && build.owner() instanceof BuildOwner.Concurrent,
+                        build.owner() instanceof BuildOwner.Concurrent,
                         build.longValueBytesMin() == LongValueWriter.NEVER
                                 ? null
                                 : build.longValueBytesMin());

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// @param plan a [BuildPlan]
 /// @param round the start timestamp of its round; runs of earlier rounds are deleted
 /// @param rowIds what new hidden row ids begin with
-/// @param isShared whether writers go on during the build; false before [ClusterFeature#PACED_BUILDS]
-/// @param longValueBytesMin the threshold for rewritten rows; null before [ClusterFeature#LONG_VALUES]
+/// @param isShared whether writers go on during the build
+/// @param longValueBytesMin the threshold for rewritten rows; null if all values stay in their rows
 record ScanTask(
         ByteSlice plan,
         KeyRange range,
@@ -51,7 +51,7 @@ record ScanTask(
     sealed interface Output {}
 
     /// @param next the first row that was not read; null if none is left
-    /// @param freeBytes of the node's disk; null before [ClusterFeature#BUILD_DISK_SPACE]
+    /// @param freeBytes of the node's disk; nullable only because it is [Added]
     /// @param weights of each run's samples; null before [ClusterFeature#WEIGHTED_SAMPLES]
     @Tag(1)
     record Sorted(
@@ -148,15 +148,11 @@ record ScanTask(
                     row -> mapping.addTo(load, row, longValues, reader.statement()));
             load.finish();
             node.env().metrics().counter("quorate_sql_build_scanned_rows_total").add(rows.rows());
-            Long freeBytes =
-                    ClusterFeature.BUILD_DISK_SPACE.isActive(node.env())
-                            ? node.env().disk().freeBytes()
-                            : null;
             return new Sorted(
                     runs.written(),
                     rows.rows(),
                     rows.nextKey(),
-                    freeBytes,
+                    node.env().disk().freeBytes(),
                     ClusterFeature.WEIGHTED_SAMPLES.isActive(node.env()) ? runs.weights() : null);
         } finally {
             rows.close();

@@ -5,7 +5,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
@@ -682,9 +681,7 @@ final class ConstraintChecker {
 
     private boolean hasRestrictViolation() {
         SystemContext system = frame.context().system();
-        return system != null
-                && system.schema().has(Difference.RESTRICT_VIOLATION)
-                && frame.context().clusterVersion() >= ClusterFeature.RESTRICT_VIOLATION.since();
+        return system != null && system.schema().has(Difference.RESTRICT_VIOLATION);
     }
 
     private QuorateException stillReferenced(Gone change, boolean namesRestrict) {

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// A backup is restored only into a cluster that has reached the version of its catalog.
 final class ClusterVersionTest {
     @Test
-    void aBackupOfVersionSixIsRestoredWhileThatVersionIsHeld(@TempDir Path directory) {
-        try (BackupCluster source = new BackupCluster(0, 0, new VersionRange(5, 6))) {
+    void aBackupOfVersionSevenIsRestoredWhileThatVersionIsHeld(@TempDir Path directory) {
+        try (BackupCluster source = new BackupCluster(0, 0, new VersionRange(6, 7))) {
             source.client(() -> {
                 source.sql("CREATE TABLE t (k int) WITH (colocate = off, leader_zone = a)");
                 source.sql("ALTER DATABASE quorate SET leader_zone = b");
@@ -23,7 +23,7 @@ final class ClusterVersionTest {
                 return true;
             });
         }
-        try (BackupCluster same = new BackupCluster(1, 1, new VersionRange(5, 6))) {
+        try (BackupCluster same = new BackupCluster(1, 1, new VersionRange(6, 7))) {
             same.client(() -> {
                 same.restore(directory, null);
                 assertThat(same.sql("SELECT unnest(reloptions) FROM pg_class WHERE relname = 't'"))
@@ -88,7 +88,7 @@ final class ClusterVersionTest {
                 return true;
             });
         }
-        try (BackupCluster held = new BackupCluster(1, 1, new VersionRange(6, 6))) {
+        try (BackupCluster held = new BackupCluster(1, 1, new VersionRange(7, 7))) {
             held.client(() -> {
                 assertThatThrownBy(() -> held.restore(directory, null))
                         .hasMessage(

@@ -37,8 +37,7 @@ class CacheSpreadSimTest {
     void loadRows() {
         cluster.collectNoGarbage();
         // Without a row cache.
-        cluster.storeBy(
-                new RegionStoreOptions(5_000_000_000L, 1_000_000_000L, 1 << 20, 20, 0, 1, 0));
+        cluster.storeBy(new RegionStoreOptions(5_000_000_000L, 1_000_000_000L, 1 << 20, 0, 1, 0));
         cluster.readFrom(env ->
                 new SimulatedDisk(
                         env,

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// An upgrade from cluster version 6 that waits for the operator.
+/// An upgrade from cluster version 7 that waits for the operator.
 final class HeldUpgradeTest {
-    private static final VersionRange OLD = new VersionRange(5, 6);
+    private static final VersionRange OLD = new VersionRange(6, 7);
     private static final VersionRange NEW = VersionRange.SUPPORTED;
     private static final String CONFIRM = "ADMIN UPGRADE CLUSTER";
 

@@ -101,14 +101,14 @@ class ReplacedDirectorySimTest {
     @Nested
     class InAnUpgrade extends Scenario {
         InAnUpgrade() {
-            cluster.startAs(new VersionRange(5, 6));
+            cluster.startAs(new VersionRange(6, 7));
         }
 
         @Test
         void aRebuildUnderAHoldIsRecorded() {
             world.run(
                     cluster.node(FIRST).env(),
-                    () -> HoldFile.write(cluster.node(FIRST).env().disk(), 6));
+                    () -> HoldFile.write(cluster.node(FIRST).env().disk(), 7));
             for (NodeId node : Cluster.NODES) {
                 cluster.restartAs(node, VersionRange.SUPPORTED);
                 await("the node is back", cluster::isWhole);

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /// A cluster leaves a retired version only with all nodes stopped, and keeps its hold.
 final class RetiredVersionTest {
-    private static final VersionRange OLD = new VersionRange(4, 5);
-    private static final VersionRange PREVIOUS = new VersionRange(5, 6);
+    private static final VersionRange OLD = new VersionRange(5, 6);
+    private static final VersionRange PREVIOUS = new VersionRange(6, 7);
     private static final VersionRange NEW = VersionRange.SUPPORTED;
 
     private final Scenario scenario = new Scenario();
@@ -53,7 +53,7 @@ final class RetiredVersionTest {
         restart(NEW, 1);
         assertRefused("Stop all nodes");
         restart(OLD, 1);
-        assertServesAt(5);
+        assertServesAt(6);
     }
 
     @Test
@@ -62,43 +62,43 @@ final class RetiredVersionTest {
         restart(NEW, 1, 2);
         scenario.world.runFor(Duration.ofSeconds(10));
         restart(OLD, 1, 2, 3);
-        assertServesAt(5);
+        assertServesAt(6);
     }
 
     @Test
     void aHoldMovesToTheOldestSupportedVersion() {
-        hold(2, 5);
+        hold(2, 6);
         restart(NEW, 1, 2, 3);
-        assertServesAt(6);
+        assertServesAt(7);
         restart(NEW, 1, 2, 3);
         scenario.world.runFor(Duration.ofSeconds(10));
-        assertServesAt(6);
+        assertServesAt(7);
         scenario.connect(1).run("ADMIN UPGRADE CLUSTER");
         assertServesAt(NEW.newest());
     }
 
     @Test
     void aClusterThatThePreviousReleaseHoldsUpgradesOnceAllNodesRunTheNewOne() {
-        hold(2, 5);
+        hold(2, 6);
         restart(PREVIOUS, 1, 2, 3);
-        assertServesAt(5);
+        assertServesAt(6);
         restart(NEW, 2);
-        assertRefused("other nodes run at cluster version 5");
+        assertRefused("other nodes run at cluster version 6");
         restart(PREVIOUS, 2);
         scenario.world.runFor(Duration.ofSeconds(10));
-        assertServesAt(5);
+        assertServesAt(6);
 
         restart(NEW, 1, 2, 3);
-        assertServesAt(6);
+        assertServesAt(7);
         restart(PREVIOUS, 2);
-        assertServesAt(6);
+        assertServesAt(7);
     }
 
     @Test
     void aHeldClusterOfThePreviousReleaseUpgradesNodeByNodeOnceItIsConfirmed() {
-        hold(2, 5);
+        hold(2, 6);
         restart(PREVIOUS, 1, 2, 3);
-        assertServesAt(5);
+        assertServesAt(6);
         restart(NEW, 1);
         assertRefused("ADMIN UPGRADE CLUSTER");
 
@@ -106,7 +106,7 @@ final class RetiredVersionTest {
         scenario.world.runFor(Duration.ofSeconds(10));
         scenario.connect(2).run("ADMIN UPGRADE CLUSTER");
         for (int node = 1; node <= 3; node++) {
-            assertServesAt(6);
+            assertServesAt(7);
             restart(NEW, node);
         }
         assertServesAt(NEW.newest());
@@ -116,36 +116,36 @@ final class RetiredVersionTest {
     void theConsentOfThePreviousReleaseDoesNotCount() {
         scenario.machine(3).kill();
         restart(NEW, 1, 2);
-        // Release 0.6.0 serves this while it starts, and cannot describe its cluster yet.
+        // Release 0.7.0 serves this while it starts, and cannot describe its cluster yet.
         Codec<Boolean> empty = Codecs.versioned(1, Codecs.NOTHING);
-        Service<Boolean, Boolean> consent = new Service<>("migration-consent-5", empty, empty);
+        Service<Boolean, Boolean> consent = new Service<>("migration-consent-6", empty, empty);
         scenario.machine(3).start(env -> env.network().serve(consent, (_, _) -> true));
         scenario.world.runFor(Duration.ofSeconds(10));
         restart(OLD, 1, 2);
         assertThat(scenario.connect(1).query("TABLE t")).isEqualTo("7");
-        assertThat(cluster.running()).allMatch(node -> node.env().clusterVersion() == 5);
+        assertThat(cluster.running()).allMatch(node -> node.env().clusterVersion() == 6);
     }
 
     @Test
     void aMajorityGoesOnWhenToldToAndTheLateMemberFollows() {
-        hold(1, 6);
-        hold(3, 5);
+        hold(1, 7);
+        hold(3, 6);
         scenario.machine(3).kill();
         restart(NEW, 1, 2);
         await(() ->
-                cluster.running().stream().filter(node -> node.env().clusterVersion() == 6).count()
+                cluster.running().stream().filter(node -> node.env().clusterVersion() == 7).count()
                         == 2);
         scenario.world.runFor(Duration.ofSeconds(5));
         restart(NEW, 3);
-        assertServesAt(6);
+        assertServesAt(7);
         restart(OLD, 3);
-        assertRefused("the cluster runs at version 6");
+        assertRefused("the cluster runs at version 7");
     }
 
     @Test
     void aNodeThatKnowsTheNewVersionReportsItsEndedHold() {
         scenario.upgrade();
-        hold(3, 5);
+        hold(3, 6);
         Logger logger = (Logger) LoggerFactory.getLogger(VersionMigration.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.list = new CopyOnWriteArrayList<>();
@@ -160,7 +160,7 @@ final class RetiredVersionTest {
             logger.detachAppender(lines);
             logger.setLevel(before);
         }
-        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("held=5"));
+        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("held=6"));
     }
 
     @Test

@@ -52,7 +52,7 @@ final class TpccCluster implements AutoCloseable {
     /// Caches that hold the data, and few flushes.
     static final RegionStoreOptions STORES =
             new RegionStoreOptions(
-                    5_000_000_000L, 10_000_000_000L, 4 << 20, 1_000, 32 << 20, 256, 32 << 20);
+                    5_000_000_000L, 10_000_000_000L, 4 << 20, 32 << 20, 256, 32 << 20);
 
     /// A local network, slowed as the nodes are, so that as many timestamps share a call as in a real cluster.
     private static final LinkQuality NETWORK =

@@ -50,7 +50,7 @@ final class ForwardedWritersTest {
     @Test
     void duringAnUpgradeStatementsAreForwardedOnlyWithinARelease() {
         try (Scenario scenario = new Scenario()) {
-            scenario.startAs(new VersionRange(5, 6));
+            scenario.startAs(new VersionRange(6, 7));
             scenario.connect(1).run("CREATE TABLE t (id serial PRIMARY KEY, v int)");
             assertThat(forwardedAfterUpgradeOf(2, scenario)).isZero();
             assertThat(forwardedAfterUpgradeOf(1, scenario)).isPositive();

@@ -309,7 +309,7 @@ final class UnreadVersionsTest {
 
     @Test
     void changesOfOneTableOnAllNodesAllCommitDuringAnUpgrade() {
-        scenario.startAs(new VersionRange(5, 6));
+        scenario.startAs(new VersionRange(6, 7));
         scenario.connect(1).run("CREATE TABLE t (id int)");
         int columns = 1;
         for (NodeId upgraded : Cluster.NODES) {

@@ -134,13 +134,7 @@ class UnloggedDecisionsTest {
         cluster.cluster()
                 .storeBy(
                         new RegionStoreOptions(
-                                5_000_000_000L,
-                                60_000_000_000L,
-                                64 << 20,
-                                1_000,
-                                1 << 20,
-                                1,
-                                2 << 20));
+                                5_000_000_000L, 60_000_000_000L, 64 << 20, 1 << 20, 1, 2 << 20));
         writer = cluster.connect(2);
         reader = cluster.connect(3);
         writer.run(

@@ -88,20 +88,6 @@ class ApplyReadsTest {
         assertThat((stores.counted(logBytes) - before) / (3.0 * 1_500 * 8_000)).isBetween(1.0, 1.2);
     }
 
-    /// The log must not give a node of 0.6.0 a long version, whose copy in DEFAULT it would never delete.
-    @Test
-    void eachStoreReadsALongVersionItselfAtClusterVersionSix(@TempDir Path directory) {
-        try (CountedStores old = new CountedStores(directory, new VersionRange(6, 6))) {
-            Connection client = old.connect(1);
-            String table = wideRows(old, client, 1_500, false);
-
-            assertThat(
-                            old.readsAtApply(
-                                    client, "UPDATE %s SET n = 1 WHERE id = 1".formatted(table)))
-                    .containsExactly("get WRITE", "get WRITE", "get WRITE");
-        }
-    }
-
     private String wideRows(CountedStores on, Connection client, int rowBytes, boolean isSplit) {
         String table = "wide" + ++tables;
         on.run(

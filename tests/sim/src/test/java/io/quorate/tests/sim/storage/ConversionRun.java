@@ -42,9 +42,6 @@ final class ConversionRun implements AutoCloseable {
     private static final NodeId RECOVERED = new NodeId(4);
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    /// The last version without generations of history, which no store of the old layout has.
-    private static final VersionRange RELEASE = new VersionRange(5, 5);
-
     private static final List<String> COUNTERS =
             List.of(
                     "quorate_region_converted_bytes_total",
@@ -80,7 +77,6 @@ final class ConversionRun implements AutoCloseable {
         cluster.collectNoGarbage();
         cluster.sendSnapshotsBy(new SnapshotConfig(64 << 20, 333, 64 << 10, 64 << 20, 4, 60_000));
         cluster.mergeBy(_ -> (_, _, _) -> true);
-        cluster.startAs(RELEASE);
         awaitOpen();
     }
 
@@ -220,7 +216,7 @@ final class ConversionRun implements AutoCloseable {
         boolean isLong = missing.contains("snapshot");
         world.runFor(Duration.ofMillis(isLong ? 6_000 : random.between(0, 500)));
         OldLayout.rewrite(new MemoryEngine(cluster.storageOf(node)));
-        cluster.restartAs(node, RELEASE);
+        cluster.restartAs(node, VersionRange.SUPPORTED);
         awaitOpen();
     }
 

@@ -39,9 +39,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
-/// One seed: writers change rows while the cluster rises from version 5 to 6, and then while its
-/// stores begin and drop generations under splits, merges, Raft snapshots and crashes. Each node
-/// that crashes comes back as this release.
+/// One seed: writers change rows while the stores begin and drop generations under splits,
+/// merges, Raft snapshots and crashes.
 final class GenerationRun implements AutoCloseable {
     private static final long WINDOW_MILLIS = 2_000;
     private static final String MERGES = "quorate_region_merges_total";
@@ -55,7 +54,7 @@ final class GenerationRun implements AutoCloseable {
     private final List<ModelledRows> tables = new ArrayList<>();
     private final List<Tasks.Task> writers = new ArrayList<>();
 
-    /// What has yet to happen at cluster version 6.
+    /// What has yet to happen.
     private final Set<String> missing = new TreeSet<>();
 
     private boolean isWriting = true;
@@ -75,25 +74,15 @@ final class GenerationRun implements AutoCloseable {
         SlowReads.bySeed(world, cluster);
         cluster.sendSnapshotsBy(new SnapshotConfig(64 << 20, 333, 64 << 10, 64 << 20, 4, 60_000));
         cluster.mergeBy(_ -> (_, _, _) -> true);
-        cluster.startAs(new VersionRange(5, 5));
         awaitOpen();
     }
 
-    /// Restarts the nodes as release 0.6.0, while they sweep single versions.
-    void upgrade() {
+    void startWriters() {
         for (String prefix : List.of("w0/", "w1/")) {
             ModelledRows table = new ModelledRows(world, cluster, prefix, missing::remove);
             tables.add(table);
             world.run(world.env(), table::change);
             writers.add(world.env().tasks().start(prefix, () -> write(table)));
-        }
-        await("versions are swept", () -> cluster.swept() > 0);
-        for (NodeId node : Cluster.NODES) {
-            split();
-            readFor(random.between(200, 1_000));
-            assertThat(stores.values()).noneMatch(GenerationRun::usesGenerations);
-            cluster.restartAs(node, new VersionRange(5, 6));
-            awaitOpen();
         }
         await(
                 "all stores begin generations",
@@ -105,7 +94,6 @@ final class GenerationRun implements AutoCloseable {
         missing.addAll(List.of(MERGES, INGESTED, "snapshot", "replica check"));
         missing.addAll(List.of("old read", "incremental export"));
         for (NodeId node : Cluster.NODES) {
-            missing.add("upgrade of " + node);
             missing.add("drop on " + node);
             missing.add("read across generations on " + node);
         }
@@ -226,7 +214,6 @@ final class GenerationRun implements AutoCloseable {
         boolean isLong = missing.contains("snapshot") || random.chance(0.2);
         world.runFor(Duration.ofMillis(isLong ? 6_000 : random.between(0, 500)));
         cluster.restartAs(node, VersionRange.SUPPORTED);
-        missing.remove("upgrade of " + node);
         awaitOpen();
         compareReads(cluster.node(node));
     }

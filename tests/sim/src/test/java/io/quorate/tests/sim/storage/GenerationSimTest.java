@@ -12,7 +12,7 @@ final class GenerationSimTest {
         new SeedRunner(1, 200)
                 .run(seed -> {
                     try (GenerationRun run = new GenerationRun(seed)) {
-                        run.upgrade();
+                        run.startWriters();
                         run.disturb();
                         run.finish();
                     }

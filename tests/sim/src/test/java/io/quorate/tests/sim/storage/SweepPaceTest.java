@@ -2,7 +2,6 @@ package io.quorate.tests.sim.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
@@ -22,22 +21,15 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// Old versions are deleted as fast as steady updates replace them, although each page of a sweep
-/// takes time. Cluster version 5 sweeps single versions, and version 6 drops generations.
-@ParameterizedClass
-@ValueSource(ints = {5, 6})
+/// Old versions are deleted as fast as steady updates replace them, although each page of a purge
+/// takes time.
 final class SweepPaceTest {
     private static final int WINDOW_SECONDS = 40;
     private static final int ROWS = 1_000;
     private static final int ROWS_PER_SECOND = 100;
     private static final String SWEPT = "quorate_region_swept_versions_total";
     private static final String LAG = "quorate_region_sweep_lag_seconds";
-
-    @Parameter int clusterVersion;
 
     private final SimWorld world = new SimWorld(1);
     private final Engines engines = new Engines();
@@ -53,7 +45,6 @@ final class SweepPaceTest {
                 new Cluster.Layout(
                         PlacementConfig.STANDARD, 1, SplitConfig.STANDARD, this::withSlowPages);
         cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::startNode);
-        cluster.startAs(new VersionRange(clusterVersion, clusterVersion));
         cluster.storeBy(RegionStoreOptions.of(Cluster.NODES.size()));
         cluster.logInSegmentsOf(1 << 20);
         cluster.collectNoGarbage();

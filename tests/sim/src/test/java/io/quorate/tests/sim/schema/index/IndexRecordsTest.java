@@ -28,15 +28,9 @@ final class IndexRecordsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"(owner, f(n))", "USING gin (owner) WHERE f(n) < 5"})
-    void scanOfAnIndexWithoutRecordsChecksTheRowsThatItFetches(String index) {
-        Connection client = connectAtVersion5();
-        client.run(
-                "CREATE EXTENSION btree_gin; CREATE INDEX ON t "
-                        + index
-                        + "; "
-                        + FUNCTION.formatted("n + 10"));
-        client.run("UPDATE t SET owner = 900 WHERE id = 1; " + FUNCTION.formatted("n"));
+    @ValueSource(strings = {"moved-in-btree", "moved-in-gin"})
+    void scanOfAnIndexWithoutRecordsChecksTheRowsThatItFetches(String oldData) {
+        Connection client = connectTo(oldData);
 
         assertThat(
                         client.query(
@@ -48,8 +42,7 @@ final class IndexRecordsTest {
 
     @Test
     void deletionFromAnIndexWithoutRecordsLeavesTheEntryOfAnotherRow() {
-        Connection client = connectAtVersion5();
-        client.run("CREATE UNIQUE INDEX ON t (f(n)); " + FUNCTION.formatted("1"));
+        Connection client = connectTo("constant-key");
         client.run("DELETE FROM t WHERE id = 2");
 
         assertThat(client.query("SELECT id FROM t WHERE f(n) = 1")).isEqualTo("1");
@@ -59,27 +52,16 @@ final class IndexRecordsTest {
     @ParameterizedTest
     @ValueSource(strings = {"UPDATE t SET note = 'x'", "DELETE FROM t"})
     void rowWithAStaleEntryIsChangedOnce(String change) {
-        Connection client = connectAtVersion5();
-        client.run("CREATE INDEX ON t (owner, f(n)); " + FUNCTION.formatted("n + 10"));
-        client.run("UPDATE t SET n = 5 WHERE id = 1");
+        Connection client = connectTo("two-entries");
 
         assertThat(client.query(change + " WHERE owner = 1 RETURNING id")).isEqualTo("1");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"INDEX", "UNIQUE INDEX"})
-    void queriesPassOverStaleEntries(String kind) {
-        Connection client = connectAtVersion5();
-        String inlined =
-                "CREATE OR REPLACE FUNCTION g(n int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT n + %d'; ";
-        client.run("INSERT INTO t SELECT g, g, g FROM generate_series(3, 900) g; ANALYZE t");
-        client.run(inlined.formatted(0) + "CREATE " + kind + " old ON t (owner, g(n))");
-        client.run(
-                inlined.formatted(20)
-                        + """
-                        UPDATE t SET owner = 5 WHERE id = 1; UPDATE t SET n = 7 WHERE id = 2; \
-                        DELETE FROM t WHERE id = 3\
-                        """);
+    @ValueSource(strings = {"stale", "stale-unique"})
+    void queriesPassOverStaleEntries(String oldData) {
+        Connection client = connectTo(oldData);
+        client.run("INSERT INTO t SELECT g, g, g FROM generate_series(4, 900) g; ANALYZE t");
         String ordered = "SELECT id FROM t WHERE owner < 5 OR owner = 6 ORDER BY owner";
         String joined =
                 "SELECT g, count(*) FROM (VALUES (1), (2), (3), (4), (2)) v (g) JOIN t ON owner = g GROUP BY g ORDER BY g";
@@ -96,9 +78,7 @@ final class IndexRecordsTest {
 
     @Test
     void anOldIndexGivesNoOrderByItsExpression() {
-        Connection client = connectAtVersion5();
-        client.run("CREATE INDEX old ON t (f(n)); " + FUNCTION.formatted("-n"));
-        client.run("UPDATE t SET owner = 9");
+        Connection client = connectTo("reversed");
         String ordered = "SELECT id FROM t ORDER BY f(n)";
 
         assertThat(client.query(ordered)).isEqualTo("2 1");
@@ -107,8 +87,7 @@ final class IndexRecordsTest {
 
     @Test
     void anOldIndexThatBuiltInsAloneComputeIsReadWithoutItsRows() {
-        Connection client = connectAtVersion5();
-        client.run("CREATE INDEX ON t (owner, abs(n)) WHERE note IS NULL");
+        Connection client = connectTo("built-ins");
 
         assertThat(client.query("EXPLAIN SELECT owner FROM t WHERE owner > 1 AND note IS NULL"))
                 .contains("Index Only");
@@ -139,11 +118,9 @@ final class IndexRecordsTest {
 
     @Test
     void semiJoinLooksPastAStaleEntry() {
-        Connection client = connectAtVersion5();
-        client.run("INSERT INTO t SELECT g, g, g FROM generate_series(3, 900) g");
-        client.run("ALTER TABLE t ADD tag numeric; UPDATE t SET tag = id; ANALYZE t");
-        client.run("CREATE INDEX ON t (tag, f(n)); " + FUNCTION.formatted("n + 20"));
-        client.run("UPDATE t SET tag = 3 - tag WHERE id < 3");
+        Connection client = connectTo("swapped");
+        client.run(
+                "INSERT INTO t SELECT g, g, g, NULL, g FROM generate_series(3, 900) g; ANALYZE t");
         String query =
                 "SELECT g FROM (VALUES (1.0), (2.0)) v (g) WHERE EXISTS (SELECT FROM t WHERE tag = g)";
 
@@ -152,15 +129,9 @@ final class IndexRecordsTest {
 
     @Test
     void upsertRefusesAStaleEntry() {
-        Connection client = connectAtVersion5();
+        Connection client = connectTo("stale-arbiter");
         String upsert =
                 "INSERT INTO t VALUES (9, %1$d, %1$d) ON CONFLICT (owner, f(n)) DO UPDATE SET note = 'x' RETURNING id";
-        client.run(
-                "INSERT INTO t VALUES (3, 3, 3); CREATE UNIQUE INDEX ON t (owner, f(n)); "
-                        + FUNCTION.formatted("n + 10"));
-        client.run(
-                "UPDATE t SET owner = 900 WHERE id = 1; DELETE FROM t WHERE id = 2; "
-                        + FUNCTION.formatted("n"));
 
         assertThat(Stream.of(1, 2, 3).map(owner -> client.query(upsert.formatted(owner))))
                 .containsExactly("ERROR XX002", "ERROR XX002", "3");
@@ -181,10 +152,8 @@ final class IndexRecordsTest {
                 .isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void rowsOutsideAUniqueIndexDoNotConflictDuringItsBuild(int version) {
-        scenario.startAs(new VersionRange(5, version));
+    @Test
+    void rowsOutsideAUniqueIndexDoNotConflictDuringItsBuild() {
         Connection client = scenario.connect(2);
         Connection older = scenario.connect(3);
         client.run(TABLE + "; INSERT INTO t VALUES (3, 1, 1), (4, 1, 9)");
@@ -208,7 +177,7 @@ final class IndexRecordsTest {
     void anExpressionMayGiveMoreThanARowCanHold() {
         String large = "array_fill(repeat(word, 1000), ARRAY[17000])";
         String index = "CREATE INDEX %s ON t USING gin (" + large + ")";
-        scenario.startAs(new VersionRange(5, 6));
+        scenario.startAs(new VersionRange(7, 7));
         Connection client = scenario.connect(2);
         client.run("SET enable_seqscan = off; CREATE TABLE t (word text)");
         client.run(index.formatted("written"));
@@ -227,10 +196,12 @@ final class IndexRecordsTest {
                 .isEqualTo("b");
     }
 
-    private Connection connectAtVersion5() {
-        scenario.startAs(new VersionRange(5, 5));
+    /// Opens data from `old-data/without-records` at the last cluster version that leaves it unchecked.
+    private Connection connectTo(String oldData) {
+        scenario.startWith("without-records/" + oldData);
+        scenario.upgradeTo(new VersionRange(7, 7));
         Connection client = scenario.connect(2);
-        client.run(TABLE);
+        client.run("SET enable_seqscan = off");
         return client;
     }
 }

@@ -16,32 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The upgrade mends or names the data that a corrected built-in has outdated. The text of floats
-/// under [#OLD_TEXT] stands for the results of an earlier release.
+/// The upgrade mends or names the data that a corrected built-in has outdated. The scripts are in
+/// `old-data/outdated`. Their `extra_float_digits = -4` prints the `real` 1.125 as 1.1, which stands
+/// for the result of an earlier release.
 final class OutdatedDataTest {
-    private static final String FUNCTION =
-            "CREATE OR REPLACE FUNCTION f(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN %s;END'";
-
-    /// Prints the `real` 1.125 as 1.1.
-    private static final String OLD_TEXT = "SET extra_float_digits = -4; ";
-
-    private static final String NEW_TEXT = "RESET extra_float_digits; ";
-    private static final String UNFIT_ROWS =
-            OLD_TEXT
-                    + """
-                    CREATE TABLE t (n real, "G" numeric(5, 1) GENERATED ALWAYS AS (length(n::text) / 3.0) STORED, \
-                      fitting numeric(5, 1) GENERATED ALWAYS AS (n / 3.0) STORED, \
-                      CONSTRAINT short CHECK (length(n::text) < 4), CONSTRAINT filled CHECK (length(n::text) > 0)); \
-                    INSERT INTO t VALUES (1.125), (2), (NULL); \
-                    CREATE TABLE p (n real) PARTITION BY RANGE (length(n::text)); CREATE TABLE high PARTITION OF p DEFAULT; \
-                    CREATE TABLE low PARTITION OF p FOR VALUES FROM (0) TO (4); INSERT INTO p VALUES (1.125), (60)\
-                    """;
-    private static final String HOURS =
-            """
-            CREATE FUNCTION hour_of(t timestamptz) RETURNS timestamptz IMMUTABLE LANGUAGE sql AS $$SELECT date_trunc('hour', t)$$; \
-            CREATE TABLE t (id int PRIMARY KEY, at timestamptz); CREATE UNIQUE INDEX by_hour ON t (hour_of(at)); \
-            INSERT INTO t VALUES (1, '2020-01-01 10:40'), (2, '2020-01-01 11:10'), (3, '2020-01-01 15:00')\
-            """;
     private static final String EVENTS =
             "SELECT message FROM quorate_internal.events WHERE kind = 'upgrade'";
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -55,21 +33,7 @@ final class OutdatedDataTest {
 
     @Test
     void onlyIndexesThatDifferAreRebuiltAndNoTableIsReadTwice() {
-        Connection client =
-                upgradedAfter(
-                        OLD_TEXT
-                                + """
-                                CREATE EXTENSION btree_gin; CREATE EXTENSION btree_gist; \
-                                CREATE TABLE t (id int, n real CHECK (n > 0)); ALTER TABLE t ADD PRIMARY KEY (id); \
-                                INSERT INTO t SELECT g, g + 0.125 FROM generate_series(1, 40) g; ALTER TABLE t SPLIT AT (20); \
-                                ALTER TABLE t ADD CONSTRAINT apart EXCLUDE USING gist ((n::text) WITH =); \
-                                CREATE UNIQUE INDEX "by text" ON t ((n::text)); CREATE INDEX partial ON t (n) WHERE n::text LIKE '%.125'; \
-                                CREATE INDEX inverted ON t USING gin ((n::text)); CREATE INDEX fitting ON t ((n * 2)); \
-                                CREATE MATERIALIZED VIEW m AS TABLE t; CREATE INDEX of_view ON m ((n::text)); \
-                                CREATE TABLE p (id int, n real) PARTITION BY HASH (id); CREATE INDEX ON p (md5(n::text)); \
-                                CREATE TABLE part PARTITION OF p FOR VALUES WITH (MODULUS 1, REMAINDER 0); INSERT INTO p TABLE t; \
-                                CREATE ROLE keeper; ALTER TABLE t OWNER TO keeper, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY\
-                                """);
+        Connection client = upgradedAfter("differing-indexes");
         scenario.world.runFor(Duration.ofSeconds(20));
 
         client.run("ADMIN CHECK TABLE t; ADMIN CHECK TABLE m; ADMIN CHECK TABLE p");
@@ -98,15 +62,7 @@ final class OutdatedDataTest {
     @Test
     void duplicatesAreNamedAndTheirIndexIsRebuiltOnceTheyAreGone() {
         // While the table has its original key, it counts as recent, and no writer searches it.
-        Connection client =
-                upgradedAfter(
-                        """
-                        %s CREATE SCHEMA "my app"; CREATE TABLE "my app".t (owner int, n real, k int UNIQUE); \
-                        CREATE UNIQUE INDEX u ON "my app".t (owner, (n::text)) WHERE n < 9; \
-                        INSERT INTO "my app".t VALUES (1, 1.125), (1, 2.2345678), (NULL, 3), (NULL, 3), (1, 9), (1, 9); \
-                        %s INSERT INTO "my app".t VALUES (1, 1.125); ALTER TABLE "my app".t DROP k\
-                        """
-                                .formatted(OLD_TEXT, NEW_TEXT));
+        Connection client = upgradedAfter("duplicates");
         List<String> statements = statementsOf(awaitProblems(1).getFirst());
         String lookup =
                 "SELECT count(*) FROM \"my app\".t WHERE owner = 1 AND n::text = '1.125' AND n < 9";
@@ -135,17 +91,7 @@ final class OutdatedDataTest {
                 "default_transaction_isolation = serializable"
             })
     void aUniqueIndexThatQueriesAvoidAdmitsNoDuplicate(String mode) {
-        Connection client = atVersion5();
-        client.run(
-                OLD_TEXT
-                        + """
-                        CREATE TABLE t (id int, n real); CREATE UNIQUE INDEX ON t ((n::text)) WHERE id > 0; \
-                        INSERT INTO t VALUES (1, 1.125), (2, 2.125), (0, 3.125), (4, NULL); \
-                        CREATE TABLE p (LIKE t) PARTITION BY HASH (id); \
-                        CREATE TABLE part PARTITION OF p FOR VALUES WITH (MODULUS 1, REMAINDER 0); \
-                        CREATE UNIQUE INDEX ON part ((n::text)); INSERT INTO p TABLE t; \
-                        """
-                        + NEW_TEXT);
+        Connection client = beforeTheCheck("avoided-unique-index");
         client.run("SET " + mode);
         String duplicate = "INSERT INTO t VALUES (5, 1.125)";
         String upsert = duplicate + " ON CONFLICT ((n::text)) WHERE id > 0 DO ";
@@ -169,11 +115,7 @@ final class OutdatedDataTest {
     @ParameterizedTest
     @CsvSource({"COMMIT, ''", "ROLLBACK, ERROR 23505"})
     void aWriterWaitsForTheRemovalOfARowWithAnOutdatedEntry(String end, String result) {
-        Connection remover = atVersion5();
-        remover.run(
-                OLD_TEXT
-                        + "CREATE TABLE t (n real); CREATE UNIQUE INDEX ON t ((n::text)); INSERT INTO t VALUES (1.125); "
-                        + NEW_TEXT);
+        Connection remover = beforeTheCheck("outdated-entry");
         remover.run("BEGIN; UPDATE t SET n = 2");
 
         Promise<String> insert = connect(3).startBlocked("BEGIN; INSERT INTO t VALUES (1.125)");
@@ -184,7 +126,7 @@ final class OutdatedDataTest {
 
     @Test
     void storedValuesThatNoLongerFitAreNamedAndStayUntilTheyAreMended() {
-        Connection client = upgradedAfter(UNFIT_ROWS);
+        Connection client = upgradedAfter("unfit-rows");
         List<String> problems = awaitProblems(3);
 
         assertThat(problems.get(0)).contains("stored column \"G\" of table public.t");
@@ -206,7 +148,7 @@ final class OutdatedDataTest {
 
     @Test
     void findingsAboutRowsCanBeDismissed() {
-        Connection client = upgradedAfter(UNFIT_ROWS);
+        Connection client = upgradedAfter("unfit-rows");
         List<String> problems = awaitProblems(3);
         client.run("CREATE ROLE other; SET ROLE other");
         assertThat(client.query(statementsOf(problems.getFirst()).getLast()))
@@ -224,10 +166,7 @@ final class OutdatedDataTest {
 
     @Test
     void queriesDoNotRelyOnACheckThatRowsViolate() {
-        Connection client =
-                upgradedAfter(
-                        OLD_TEXT
-                                + "CREATE TABLE base (n real); CREATE TABLE t (CHECK (length(n::text) < 4)) INHERITS (base); INSERT INTO t VALUES (1.125)");
+        Connection client = upgradedAfter("violated-check");
         awaitProblems(1);
 
         assertThat(client.query("SELECT n FROM base WHERE length(n::text) = 5")).isEqualTo("1.125");
@@ -235,13 +174,7 @@ final class OutdatedDataTest {
 
     @Test
     void anIndexOnAReplacedFunctionOfBuiltInsIsRebuilt() {
-        String function =
-                "CREATE OR REPLACE FUNCTION norm(s text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT %s'; ";
-        Connection client =
-                upgradedAfter(
-                        function.formatted("lower(s)")
-                                + "CREATE TABLE t (s text); CREATE INDEX by_norm ON t (norm(s)); INSERT INTO t VALUES (' A'); "
-                                + function.formatted("trim(lower(s))"));
+        Connection client = upgradedAfter("replaced-function");
         scenario.world.runFor(Duration.ofSeconds(20));
 
         String lookup = "SELECT count(*) FROM t WHERE norm(s) = 'a'";
@@ -251,14 +184,7 @@ final class OutdatedDataTest {
 
     @Test
     void rowsUnderAReplacedFunctionAreNoProblem() {
-        Connection client =
-                upgradedAfter(
-                        """
-                        CREATE TABLE t (n int, vat int GENERATED ALWAYS AS (f(n)) STORED, CONSTRAINT small CHECK (f(n) < 9)); \
-                        CREATE TABLE p (n int) PARTITION BY RANGE (f(n)); CREATE TABLE low PARTITION OF p FOR VALUES FROM (0) TO (9); \
-                        INSERT INTO t VALUES (1); INSERT INTO p VALUES (1); \
-                        """
-                                + FUNCTION.formatted("n + 100"));
+        Connection client = upgradedAfter("rows-of-replaced-function");
         scenario.world.runFor(Duration.ofSeconds(20));
 
         assertThat(problems()).isEmpty();
@@ -268,12 +194,7 @@ final class OutdatedDataTest {
 
     @Test
     void aConflictUnderAnExclusionConstraintIsNamed() {
-        Connection client =
-                upgradedAfter(
-                        OLD_TEXT
-                                + "CREATE TABLE t (id int, n real, k int UNIQUE); ALTER TABLE t ADD EXCLUDE ((n::text) WITH =); INSERT INTO t VALUES (1, 1.125); "
-                                + NEW_TEXT
-                                + "INSERT INTO t VALUES (2, 1.125); ALTER TABLE t DROP k");
+        Connection client = upgradedAfter("exclusion-conflict");
         String problem = awaitProblems(1).getFirst();
 
         assertThat(client.query("INSERT INTO t VALUES (3, 1.125)")).isEqualTo("ERROR 55000");
@@ -285,14 +206,7 @@ final class OutdatedDataTest {
     @Test
     void indexesOfOtherSettingsKeepWorking() {
         String settings = "SET TimeZone = 'Asia/Kolkata'; SET bytea_output = escape; ";
-        Connection client =
-                upgradedAfter(
-                        settings
-                                + HOURS
-                                + """
-                                ; CREATE TABLE b (k bytea); CREATE UNIQUE INDEX by_bytes ON b (md5(k::text)); INSERT INTO b VALUES ('a'); \
-                                SET TimeZone = 'UTC'; DELETE FROM t WHERE id = 3\
-                                """);
+        Connection client = upgradedAfter("other-settings");
         scenario.world.runFor(Duration.ofSeconds(20));
 
         client.run(settings);
@@ -307,10 +221,7 @@ final class OutdatedDataTest {
     @Test
     void anIndexOnRoundedFloatsIsOnlyNamed() {
         String rounded = "SET extra_float_digits = 0; ";
-        Connection client =
-                upgradedAfter(
-                        rounded
-                                + "CREATE TABLE t (n real); CREATE UNIQUE INDEX ON t ((n::text)); INSERT INTO t VALUES (1.2345678)");
+        Connection client = upgradedAfter("rounded-floats");
         String problem = awaitProblems(1).getFirst();
 
         assertThat(client.query(rounded + "INSERT INTO t TABLE t")).isEqualTo("ERROR 23505");
@@ -338,14 +249,7 @@ final class OutdatedDataTest {
     @Test
     void indexesThatAnEarlierUpgradeMayHaveRebuiltAreNamedOnce() {
         String kolkata = "SET TimeZone = 'Asia/Kolkata'; ";
-        scenario.startAs(new VersionRange(5, 6));
-        Connection old = connect(2);
-        old.run(
-                kolkata
-                        + HOURS
-                        + "; CREATE INDEX doubled ON t ((id * 2)); CREATE TABLE u (LIKE t); CREATE INDEX unrebuilt ON t (id, hour_of(at))");
-        old.run("SET TimeZone = 'UTC'; DELETE FROM t WHERE id = 2; REINDEX INDEX by_hour");
-        Connection client = upgraded();
+        Connection client = upgradedAfter("earlier-rebuild");
         client.run("CREATE INDEX recent ON u (hour_of(at))");
         scenario.world.runFor(Duration.ofSeconds(20));
 
@@ -377,17 +281,7 @@ final class OutdatedDataTest {
     @Test
     void whatDependsOnTheApplicationsSessionIsLeftAsItIs() {
         String berlin = "SET TimeZone = 'Europe/Berlin'; ";
-        Connection client =
-                upgradedAfter(
-                        berlin
-                                + """
-                                CREATE FUNCTION hour(t timestamptz) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT extract(hour FROM t)::int'; \
-                                CREATE TABLE t (at timestamptz CHECK (hour(at) = 9), h int GENERATED ALWAYS AS (hour(at)) STORED, \
-                                  ends timestamptz CHECK (ends > now() + interval '1 second')); \
-                                CREATE INDEX by_hour ON t (hour(at)); CREATE INDEX failing ON t (f(h)); \
-                                INSERT INTO t (at, ends) VALUES ('2020-01-01 09:00', now() + interval '2 seconds'); \
-                                """
-                                + FUNCTION.formatted("n / 0"));
+        Connection client = upgradedAfter("session-dependent");
         scenario.world.runFor(Duration.ofSeconds(20));
 
         assertThat(problems()).isEmpty();
@@ -407,20 +301,7 @@ final class OutdatedDataTest {
     void aFunctionThatReadsTheSessionOrTheClockProvesNothing() {
         String settings =
                 "SET app.key = 'k'; SET default_text_search_config = simple; SET search_path = app; ";
-        Connection client =
-                upgradedAfter(
-                        """
-                        CREATE SCHEMA app; %s\
-                        CREATE FUNCTION keyed(t text) RETURNS text IMMUTABLE RETURN current_setting('app.key', true) || t; \
-                        CREATE FUNCTION words(t text) RETURNS tsvector IMMUTABLE LANGUAGE sql AS 'SELECT to_tsvector(t)'; \
-                        CREATE FUNCTION stamp(t text) RETURNS timestamptz IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN now();END'; \
-                        CREATE FUNCTION f(n int) RETURNS int IMMUTABLE RETURN -n; \
-                        CREATE FUNCTION outer_f(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN f(n);END'; \
-                        CREATE TABLE t (n int, s text, at timestamptz GENERATED ALWAYS AS (stamp(s)) STORED); \
-                        CREATE UNIQUE INDEX ON t (keyed(s)); CREATE INDEX ON t USING gin (words(s)); \
-                        CREATE INDEX ON t (outer_f(n)); INSERT INTO t VALUES (1, 'the cats')\
-                        """
-                                .formatted(settings));
+        Connection client = upgradedAfter("session-functions");
         scenario.world.runFor(Duration.ofSeconds(20));
 
         client.run(settings);
@@ -433,15 +314,7 @@ final class OutdatedDataTest {
 
     @Test
     void entriesThatClientsInDifferentZonesHaveLeftAreNamed() {
-        Connection client =
-                upgradedAfter(
-                        """
-                        CREATE FUNCTION day(t timestamptz) RETURNS date IMMUTABLE LANGUAGE sql AS 'SELECT t::date'; \
-                        CREATE TABLE t (id int PRIMARY KEY, person int, at timestamptz); CREATE TABLE p (LIKE t INCLUDING ALL); \
-                        CREATE INDEX ON t (person, day(at)); CREATE INDEX ON p (person, day(at)) WHERE id > 0; \
-                        SET TimeZone = 'Asia/Tokyo'; INSERT INTO t SELECT g, g, '2020-01-01 02:00' FROM generate_series(1, 3) g; \
-                        INSERT INTO p TABLE t; SET TimeZone = 'UTC'; UPDATE t SET person = 900 WHERE id = 2; DELETE FROM p WHERE id = 2\
-                        """);
+        Connection client = upgradedAfter("zones");
         scenario.world.runFor(Duration.ofSeconds(20));
 
         statementsOf(client.query(EVENTS)).stream()
@@ -456,10 +329,7 @@ final class OutdatedDataTest {
     @Test
     void queriesAvoidAnIndexOnTheTextOfFloatsUntilItIsChecked() {
         String plan = "EXPLAIN SELECT v FROM %s WHERE v::text = '1'";
-        Connection old = atVersion5();
-        old.run(
-                "CREATE TABLE t (v real); CREATE INDEX by_text ON t ((v::text)); CREATE INDEX doubled ON t ((v * 2)); "
-                        + "CREATE TABLE recent (v real PRIMARY KEY); CREATE INDEX by_recent_text ON recent ((v::text))");
+        Connection old = beforeTheCheck("float-text");
         assertThat(old.query(plan.formatted("t"))).doesNotContain("by_text");
         assertThat(old.query(plan.formatted("recent"))).contains("by_recent_text");
         assertThat(old.query("EXPLAIN SELECT v FROM t WHERE v * 2 = 1")).contains("doubled");
@@ -471,11 +341,7 @@ final class OutdatedDataTest {
 
     @Test
     void aRebuildWaitsForAnOpenWriterAndSurvivesTheLossOfItsNode() {
-        Connection writer =
-                upgradedAfter(
-                        OLD_TEXT
-                                + "CREATE TABLE t (id int, n real); ALTER TABLE t ADD PRIMARY KEY (id); "
-                                + "INSERT INTO t VALUES (1, 1.125); CREATE INDEX by_text ON t ((n::text))");
+        Connection writer = upgradedAfter("text-index");
         String lookup = "SELECT id FROM t WHERE n::text = '1.125'";
         writer.run("BEGIN; INSERT INTO t VALUES (2, 2)");
         scenario.world.runFor(Duration.ofSeconds(20));
@@ -499,15 +365,15 @@ final class OutdatedDataTest {
         assertThat(problems()).isEmpty();
     }
 
-    private Connection atVersion5() {
-        scenario.startAs(new VersionRange(5, 5));
-        Connection client = connect(2);
-        client.run(FUNCTION.formatted("n"));
-        return client;
+    /// Opens old data at the last cluster version that does not check it.
+    private Connection beforeTheCheck(String oldData) {
+        scenario.startWith("outdated/" + oldData);
+        scenario.upgradeTo(new VersionRange(7, 7));
+        return connect(2);
     }
 
-    private Connection upgradedAfter(String script) {
-        atVersion5().run(script);
+    private Connection upgradedAfter(String oldData) {
+        scenario.startWith("outdated/" + oldData);
         return upgraded();
     }
 

@@ -32,7 +32,7 @@ final class ValuesChangeTest {
 
     @Test
     void anUpgradeKeepsTheValuesAndAChangeReachesAllNodes() {
-        scenario.startAs(new VersionRange(5, 6));
+        scenario.startAs(new VersionRange(6, 7));
         scenario.connect(1).run(TO_18 + " POSTGRES_VALUES 15; " + TABLE);
         scenario.upgrade();
         Connection reader = scenario.connect(2);

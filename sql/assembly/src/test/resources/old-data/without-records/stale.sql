@@ -1,0 +1,21 @@
+-- cluster version 5
+
+CREATE TABLE t (id int PRIMARY KEY, owner int, n int, note text)
+
+INSERT INTO t VALUES (1, 1, 1), (2, 2, 2)
+
+CREATE OR REPLACE FUNCTION f(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN n;END'
+
+INSERT INTO t VALUES (3, 3, 3)
+
+CREATE OR REPLACE FUNCTION g(n int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT n + 0'
+
+CREATE INDEX old ON t (owner, g(n))
+
+CREATE OR REPLACE FUNCTION g(n int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT n + 20'
+
+UPDATE t SET owner = 5 WHERE id = 1
+
+UPDATE t SET n = 7 WHERE id = 2
+
+DELETE FROM t WHERE id = 3
