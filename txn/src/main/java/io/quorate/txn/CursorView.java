@@ -12,17 +12,16 @@ import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.buffer.WriteHorizon;
-import io.quorate.txn.internal.Transaction.LatestRow;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.FollowedRow;
 import io.quorate.txn.internal.Transaction.LockedRow;
-import io.quorate.txn.internal.TxnStatement;
-import io.quorate.txn.internal.TxnStatement.FollowedRow;
 import io.quorate.txn.read.MoveMarkers;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What a cursor reads after its statement has ended: that statement's snapshot, and the writes up to then.
-final class CursorView implements TxnStatement.InternalView {
+final class CursorView implements Transaction.View {
     private final Isolation isolation;
     private final StatementStack statements;
     private final PercolatorStatement statement;
@@ -62,20 +61,6 @@ final class CursorView implements TxnStatement.InternalView {
                     view.runAt(snapshot, () -> statements.resume(statement, action));
                     return null;
                 });
-    }
-
-    @Override
-    public @Nullable LatestRow lock(ByteSlice key, WaitPolicy wait) {
-        return lock(key, RowLock.UPDATE, wait);
-    }
-
-    @Override
-    public @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait) {
-        Found found = lockNewest(key, mode, wait, false);
-        return found == null || found.value() == null
-                ? null
-                : new LatestRow(
-                        found.value(), found.isLater() && !found.value().equals(seenValue(key)));
     }
 
     @Override

@@ -185,7 +185,7 @@ final class PercolatorStatement implements TxnStatement {
     }
 
     @Override
-    public InternalView view() {
+    public Transaction.View view() {
         parts.lifetime().checkRunning();
         return new CursorView(transaction, this);
     }

@@ -380,11 +380,6 @@ final class PercolatorTransaction implements Transaction {
     }
 
     @Override
-    public boolean hasAttachedKeys() {
-        return true;
-    }
-
-    @Override
     public boolean hasTouched(KeyRange range) {
         return buffer.hasWritesIn(range) || locks.mayHaveIn(range);
     }

@@ -4,8 +4,8 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.collect.RunningTransactions;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.lock.TransactionAge;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +96,7 @@ final class TransactionLifetime {
         return age != null;
     }
 
-    /// See [OldTransaction#startedAt].
+    /// See [Transaction#startedAt].
     @Nullable Timestamp startedAt() {
         TransactionAge begun = age;
         return begun == null || ended ? null : begun.start();

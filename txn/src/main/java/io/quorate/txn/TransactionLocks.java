@@ -62,7 +62,6 @@ final class TransactionLocks {
     private long timeoutMillis;
 
     private boolean isTimeoutFixed;
-    private @Nullable Timestamp parentStart;
 
     /// Whether [#withoutWaiting] runs.
     private boolean isTentative;
@@ -72,9 +71,6 @@ final class TransactionLocks {
 
     /// Whether leaves may have writes that the buffer lacks. Read by other threads.
     private volatile boolean hasLeaves;
-
-    /// The locks up to here stay until the transaction ends.
-    private Mark kept = new Mark(0, 0, 0);
 
     record Mark(int held, int noted, long bytes) {}
 
@@ -163,11 +159,6 @@ final class TransactionLocks {
         return mark.noted() == 0
                 ? List.of()
                 : IntStream.range(0, mark.noted()).mapToObj(noted::entryAt).toList();
-    }
-
-    /// Deadlock detection counts later waits as that transaction's; null for this one's own.
-    void waitAs(@Nullable Timestamp start) {
-        parentStart = start;
     }
 
     @Nullable HeldLock held(ByteSlice key) {
@@ -377,8 +368,8 @@ final class TransactionLocks {
     /// Turns the locks since a mark into [leftovers][LockTable#setAside], for a statement that runs again.
     void setAside(Mark mark) {
         rollBackNoted(mark);
-        buffer.uncountLocks(Math.max(mark.bytes(), kept.bytes()));
-        table.setAside(Math.max(mark.held(), kept.held()));
+        buffer.uncountLocks(mark.bytes());
+        table.setAside(mark.held());
     }
 
     /// See [PessimisticLocker#releaseLeftovers].
@@ -388,11 +379,9 @@ final class TransactionLocks {
         }
     }
 
-    /// Whether the key's lock, or its last upgrade, is from the statement's current run and may be released.
+    /// Whether the key's lock, or its last upgrade, is from the statement's current run.
     boolean isTakenByRun(RestartableRun run, ByteSlice key) {
-        return table.get(key) != null
-                && table.positionOf(key) >= kept.held()
-                && run.hasTaken(table.positionOf(key));
+        return table.get(key) != null && run.hasTaken(table.positionOf(key));
     }
 
     /// Upgrades a lock of the current run without holding it during the wait, since a holder of KEY SHARE may still update
@@ -527,22 +516,17 @@ final class TransactionLocks {
         return new Mark(table.mark(), noted.mark(), buffer.lockBytes());
     }
 
-    /// No rollback to a savepoint releases the locks so far.
-    void keep() {
-        kept = mark();
-    }
-
     /// Releases or weakens what was locked since a mark.
     ///
     /// @param start null if the transaction has none yet
     /// @param released told each key concerned
     void rollbackTo(Mark mark, @Nullable Timestamp start, Consumer<ByteSlice> released) {
         rollBackNoted(mark).forEach(released);
-        buffer.uncountLocks(Math.max(mark.bytes(), kept.bytes()));
+        buffer.uncountLocks(mark.bytes());
         if (start == null) {
             return;
         }
-        int target = Math.max(mark.held(), kept.held());
+        int target = mark.held();
         boolean isAnswered = true;
         do {
             table.rollbackTo(Math.max(target, table.mark() - RELEASED_MAX)).forEach(released);
@@ -555,7 +539,7 @@ final class TransactionLocks {
 
     /// Returns the keys concerned.
     private SortedSet<ByteSlice> rollBackNoted(Mark mark) {
-        SortedSet<ByteSlice> keys = noted.rollbackTo(Math.max(mark.noted(), kept.noted()));
+        SortedSet<ByteSlice> keys = noted.rollbackTo(mark.noted());
         references.unshare(
                 keys.stream().filter(key -> noted.get(key) == null),
                 services.locker()::reportUnshared);
@@ -615,7 +599,6 @@ final class TransactionLocks {
         LockRequest request =
                 new LockRequest(
                         running.start(),
-                        parentStart == null ? running.start() : parentStart,
                         wanted.since(),
                         wanted.mode(),
                         upgraded,

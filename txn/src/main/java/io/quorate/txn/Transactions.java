@@ -13,7 +13,6 @@ import io.quorate.txn.api.DetectorHost;
 import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.PageLoader;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
@@ -23,10 +22,11 @@ import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.collect.GarbageCollector;
 import io.quorate.txn.collect.RunningTransactions;
 import io.quorate.txn.commit.Committer;
-import io.quorate.txn.internal.InternalTransactionManager;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.internal.ReferenceLocks;
 import io.quorate.txn.internal.ReferenceTables;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import io.quorate.txn.internal.TransactionManager.Outcome;
 import io.quorate.txn.load.RegionLoader;
 import io.quorate.txn.lock.DetectorNode;
@@ -44,7 +44,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Transactions of one node. Construct one per node: it also serves the node's deadlock detector.
-public final class Transactions implements InternalTransactionManager {
+public final class Transactions implements TransactionManager {
     private final Services services;
     private final DetectorNode detector;
     private final PageLoader loader;
@@ -129,13 +129,6 @@ public final class Transactions implements InternalTransactionManager {
     ///
     /// @param nodes all nodes that run transactions
     public GarbageCollection collectGarbage(
-            List<NodeId> nodes, GarbageConfig config, Graveyard graveyard) {
-        List<NodeId> fixed = List.copyOf(nodes);
-        return collectGarbage(() -> fixed, config, graveyard);
-    }
-
-    /// For a cluster whose nodes change.
-    public GarbageCollection collectGarbage(
             Supplier<List<NodeId>> nodes, GarbageConfig config, Graveyard graveyard) {
         GarbageCollector.Surroundings around =
                 new GarbageCollector.Surroundings(
@@ -151,19 +144,18 @@ public final class Transactions implements InternalTransactionManager {
     }
 
     @Override
-    public OldTransaction begin(TransactionOptions options) {
-        return new ReleasedTransaction(new PercolatorTransaction(services, options));
+    public Transaction begin(TransactionOptions options) {
+        return new PercolatorTransaction(services, options);
     }
 
     @Override
-    public OldTransaction beginAt(TransactionOptions options, Timestamp snapshot) {
-        return new ReleasedTransaction(
-                PercolatorTransaction.importing(snapshot, services, options));
+    public Transaction beginAt(TransactionOptions options, Timestamp snapshot) {
+        return PercolatorTransaction.importing(snapshot, services, options);
     }
 
     @Override
-    public OldTransaction readAt(Timestamp snapshot) {
-        return new ReleasedTransaction(PercolatorTransaction.at(snapshot, services));
+    public Transaction readAt(Timestamp snapshot) {
+        return PercolatorTransaction.at(snapshot, services);
     }
 
     @Override
@@ -172,8 +164,7 @@ public final class Transactions implements InternalTransactionManager {
         return snapshot == null || snapshot.lagNanos() > lagNanosMax
                 ? null
                 : new Stale(
-                        new ReleasedTransaction(
-                                PercolatorTransaction.stale(snapshot.timestamp(), services)),
+                        PercolatorTransaction.stale(snapshot.timestamp(), services),
                         snapshot.lagNanos());
     }
 
@@ -196,11 +187,6 @@ public final class Transactions implements InternalTransactionManager {
     @Override
     public WaitGraph waitGraph() {
         return detector;
-    }
-
-    @Override
-    public Outcome outcome(String token) {
-        return outcome(token, _ -> false);
     }
 
     @Override

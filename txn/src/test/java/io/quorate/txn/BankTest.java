@@ -6,12 +6,12 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RowLock;
 import io.quorate.sim.SimRandom;
 import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
@@ -160,7 +160,7 @@ class BankTest {
             int from = random.nextInt(ACCOUNTS);
             int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
             int amount = 1 + random.nextInt(10);
-            OldTransaction transaction =
+            Transaction transaction =
                     cluster.node(node).begin(KINDS.get(random.nextInt(KINDS.size())));
             try {
                 if (random.nextInt(2) == 0) {
@@ -170,8 +170,8 @@ class BankTest {
                     add(transaction, key("a" + to), amount);
                     transaction.beginStatement();
                 }
-                transaction.put(key(id), key(Integer.toString(amount)));
-                transaction.endStatement();
+                transaction.statement().put(key(id), key(Integer.toString(amount)));
+                transaction.statement().checkWrites();
                 transaction.commit(Timestamp.MAX);
                 return Told.COMMITTED;
             } catch (QuorateException error) {
@@ -183,14 +183,16 @@ class BankTest {
         }
 
         private static void move(
-                OldTransaction transaction, ByteSlice from, ByteSlice to, int amount) {
+                Transaction transaction, ByteSlice from, ByteSlice to, int amount) {
             transaction.beginStatement();
             while (true) {
                 try {
                     List<Transaction.LockedRow> rows =
-                            transaction.lock(List.of(from, to), WaitPolicy.WAIT);
-                    transaction.put(from, number(intOf(rows.get(0).value()) - amount));
-                    transaction.put(to, number(intOf(rows.get(1).value()) + amount));
+                            transaction
+                                    .statement()
+                                    .lock(List.of(from, to), RowLock.UPDATE, WaitPolicy.WAIT);
+                    transaction.statement().put(from, number(intOf(rows.get(0).value()) - amount));
+                    transaction.statement().put(to, number(intOf(rows.get(1).value()) + amount));
                     return;
                 } catch (QuorateException error) {
                     if (error.code() != ErrorCode.NEWER_ROW) {
@@ -201,17 +203,17 @@ class BankTest {
             }
         }
 
-        private static void add(OldTransaction transaction, ByteSlice account, int amount) {
+        private static void add(Transaction transaction, ByteSlice account, int amount) {
             transaction.beginStatement();
-            int balance = intOf(transaction.lockNewest(account));
-            transaction.put(account, number(balance + amount));
-            transaction.endStatement();
+            int balance = intOf(transaction.statement().lockNewest(account, RowLock.UPDATE));
+            transaction.statement().put(account, number(balance + amount));
+            transaction.statement().checkWrites();
         }
 
         private Told ask(int node, String token) {
             while (true) {
                 try {
-                    Outcome outcome = cluster.node(node).outcome(token);
+                    Outcome outcome = cluster.node(node).outcome(token, _ -> false);
                     if (outcome != Outcome.IN_PROGRESS) {
                         return outcome == Outcome.COMMITTED ? Told.COMMITTED : Told.ABORTED;
                     }
@@ -230,11 +232,11 @@ class BankTest {
         }
 
         private int total() {
-            OldTransaction transaction = cluster.node(5).begin(TxnWorld.REPEATABLE_READ);
+            Transaction transaction = cluster.node(5).begin(TxnWorld.REPEATABLE_READ);
             transaction.beginStatement();
             int sum = 0;
             for (int i = 0; i < ACCOUNTS; i++) {
-                sum += intOf(transaction.get(key("a" + i)));
+                sum += intOf(transaction.statement().get(key("a" + i)));
             }
             transaction.rollback();
             return sum;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.model.TxnWorld;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -50,9 +50,9 @@ class CommitLimitTest {
     @Test
     void aTransactionMayRunForADay() {
         try (TxnWorld cluster = new TxnWorld(1, List.of())) {
-            OldTransaction late = cluster.on(1, () -> begin(cluster, "a"));
+            Transaction late = cluster.on(1, () -> begin(cluster, "a"));
             cluster.world().runFor(Duration.ofMinutes(2));
-            OldTransaction timely = cluster.on(1, () -> begin(cluster, "c"));
+            Transaction timely = cluster.on(1, () -> begin(cluster, "c"));
             cluster.world().runFor(Duration.ofDays(1).minusMinutes(1));
             cluster.on(1, () -> timely.commit(() -> Timestamp.MAX));
             assertThat(cluster.on(1, () -> catchThrowable(() -> late.commit(() -> Timestamp.MAX))))
@@ -61,22 +61,22 @@ class CommitLimitTest {
         }
     }
 
-    private static OldTransaction begin(TxnWorld cluster, String key) {
-        OldTransaction transaction = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
+    private static Transaction begin(TxnWorld cluster, String key) {
+        Transaction transaction = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
         transaction.beginStatement();
         transaction.start();
-        transaction.put(TxnWorld.key(key), TxnWorld.key("1"));
+        transaction.statement().put(TxnWorld.key(key), TxnWorld.key("1"));
         return transaction;
     }
 
     /// @param renewed the end of the lease from the second answer on
     private static Object write(TxnWorld cluster, Timestamp renewed) {
-        OldTransaction transaction = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
+        Transaction transaction = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
         Queue<Timestamp> ends = new ArrayDeque<>(List.of(new Timestamp(1)));
         try {
             transaction.beginStatement();
-            transaction.put(TxnWorld.key("a"), TxnWorld.key("1"));
-            transaction.put(TxnWorld.key("c"), TxnWorld.key("1"));
+            transaction.statement().put(TxnWorld.key("a"), TxnWorld.key("1"));
+            transaction.statement().put(TxnWorld.key("c"), TxnWorld.key("1"));
             return transaction.commit(() -> ends.isEmpty() ? renewed : ends.remove());
         } catch (QuorateException error) {
             transaction.rollback();

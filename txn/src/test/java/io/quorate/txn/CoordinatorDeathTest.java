@@ -7,13 +7,14 @@ import io.quorate.common.env.Env;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.ModelRegions.Faults;
 import io.quorate.txn.model.TxnWorld;
@@ -140,23 +141,23 @@ class CoordinatorDeathTest {
         cluster.on(
                 2,
                 () -> {
-                    OldTransaction transaction = cluster.node(2).begin(TxnWorld.READ_COMMITTED);
+                    Transaction transaction = cluster.node(2).begin(TxnWorld.READ_COMMITTED);
                     transaction.beginStatement();
                     List<ByteSlice> keys = KEYS.stream().map(TxnWorld::key).toList();
-                    transaction.lock(keys, WaitPolicy.WAIT);
-                    keys.forEach(key -> transaction.put(key, TxnWorld.key("2")));
+                    transaction.statement().lock(keys, RowLock.UPDATE, WaitPolicy.WAIT);
+                    keys.forEach(key -> transaction.statement().put(key, TxnWorld.key("2")));
                     return transaction.commit(Timestamp.MAX);
                 });
         assertThat(cluster.read(3, KEYS)).as(where).isEqualTo(OVERWRITTEN);
     }
 
     private static Timestamp transfer(TxnWorld cluster, TransactionOptions options) {
-        OldTransaction transaction = cluster.node(1).begin(options);
+        Transaction transaction = cluster.node(1).begin(options);
         transaction.beginStatement();
         transaction.countAsRead(KeyRange.prefix(TxnWorld.key("z")));
         List<ByteSlice> keys = KEYS.stream().map(TxnWorld::key).toList();
-        transaction.lock(keys, WaitPolicy.WAIT);
-        keys.forEach(key -> transaction.put(key, TxnWorld.key("1")));
+        transaction.statement().lock(keys, RowLock.UPDATE, WaitPolicy.WAIT);
+        keys.forEach(key -> transaction.statement().put(key, TxnWorld.key("1")));
         return transaction.commit(Timestamp.MAX);
     }
 

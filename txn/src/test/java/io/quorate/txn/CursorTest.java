@@ -9,7 +9,7 @@ import io.quorate.sim.SimRandom;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.Transaction.RowCursor;
 import io.quorate.txn.model.TxnWorld;
 import java.util.ArrayList;
@@ -58,13 +58,13 @@ class CursorTest {
             cluster.on(
                     2,
                     () -> {
-                        OldTransaction transaction =
-                                cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
+                        Transaction transaction = cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
                         transaction.beginStatement();
                         List<ByteSlice> keys = rows.keySet().stream().map(TxnWorld::key).toList();
                         Map<String, String> read = new TreeMap<>();
                         transaction
-                                .getAll(keys)
+                                .statement()
+                                .get(keys)
                                 .forEach((key, value) -> read.put(key.toUtf8(), value.toUtf8()));
                         assertThat(read).isEqualTo(rows);
                         return true;
@@ -74,7 +74,7 @@ class CursorTest {
 
     private static boolean readAll(
             TxnWorld cluster, SimRandom random, NavigableMap<String, String> model) {
-        OldTransaction transaction = cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
+        Transaction transaction = cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
         transaction.beginStatement();
         overwrite(cluster);
         for (int i = 0; i < 60; i++) {
@@ -90,7 +90,8 @@ class CursorTest {
             Map<String, String> snapshot = new TreeMap<>(model);
             KeyRange range = new KeyRange(TxnWorld.key(from), to == null ? null : TxnWorld.key(to));
             List<String> shown = new ArrayList<>();
-            try (RowCursor rows = transaction.scan(range, reverse, random.nextInt(20))) {
+            try (RowCursor rows =
+                    transaction.statement().scan(range, reverse, random.nextInt(20))) {
                 for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                     shown.add(row.key().toUtf8() + "=" + row.value().toUtf8());
                     if (random.nextInt(20) == 0) {
@@ -105,23 +106,23 @@ class CursorTest {
 
     /// Changes after the snapshot, which nothing may show.
     private static void overwrite(TxnWorld cluster) {
-        OldTransaction other = cluster.node(3).begin(TxnWorld.REPEATABLE_READ);
+        Transaction other = cluster.node(3).begin(TxnWorld.REPEATABLE_READ);
         other.beginStatement();
         for (int i = 0; i < KEYS; i += 7) {
-            other.put(TxnWorld.key(key(i)), TxnWorld.key("newer"));
+            other.statement().put(TxnWorld.key(key(i)), TxnWorld.key("newer"));
         }
         other.commit(Timestamp.MAX);
     }
 
     private static void write(
-            OldTransaction transaction, SimRandom random, Map<String, String> model) {
+            Transaction transaction, SimRandom random, Map<String, String> model) {
         String key = key(random.nextInt(KEYS));
         if (random.nextInt(3) == 0) {
-            transaction.delete(TxnWorld.key(key));
+            transaction.statement().delete(TxnWorld.key(key));
             model.remove(key);
         } else {
             String value = "new" + random.nextInt(1_000);
-            transaction.put(TxnWorld.key(key), TxnWorld.key(value));
+            transaction.statement().put(TxnWorld.key(key), TxnWorld.key(value));
             model.put(key, value);
         }
     }

@@ -6,9 +6,10 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.model.TxnWorld;
 import java.time.Duration;
 import java.util.List;
@@ -46,14 +47,14 @@ class DeadlockTest {
 
     private static Map<Timestamp, String> run(TxnWorld cluster, int number, int sessions) {
         int node = 1 + number % 3;
-        OldTransaction transaction = cluster.node(node).begin(TxnWorld.READ_COMMITTED);
+        Transaction transaction = cluster.node(node).begin(TxnWorld.READ_COMMITTED);
         transaction.beginStatement();
         String end;
         try {
-            transaction.lock(List.of(key(number)), WaitPolicy.WAIT);
+            transaction.statement().lock(List.of(key(number)), RowLock.UPDATE, WaitPolicy.WAIT);
             cluster.env(node).tasks().sleepNanos(10 * NANOS_PER_MILLI);
             lockAgain(transaction, key((number + 1) % sessions));
-            transaction.put(TxnWorld.key("done" + number), TxnWorld.key("yes"));
+            transaction.statement().put(TxnWorld.key("done" + number), TxnWorld.key("yes"));
             transaction.commit(Timestamp.MAX);
             end = "committed";
         } catch (QuorateException error) {
@@ -64,10 +65,10 @@ class DeadlockTest {
     }
 
     /// As a session does at READ COMMITTED: the holder's commit counts as a newer version.
-    private static void lockAgain(OldTransaction transaction, ByteSlice key) {
+    private static void lockAgain(Transaction transaction, ByteSlice key) {
         while (true) {
             try {
-                transaction.lock(List.of(key), WaitPolicy.WAIT);
+                transaction.statement().lock(List.of(key), RowLock.UPDATE, WaitPolicy.WAIT);
                 return;
             } catch (QuorateException error) {
                 if (error.code() != ErrorCode.NEWER_ROW) {

@@ -6,10 +6,11 @@ import io.quorate.common.env.Demotion;
 import io.quorate.common.env.Priority;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.Transaction.RowCursor;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.TxnWorld;
@@ -57,9 +58,11 @@ class DemotionTest {
             cluster.on(
                     1,
                     () -> {
-                        OldTransaction transaction = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
-                        transaction.put(TxnWorld.key("a"), TxnWorld.key("v".repeat(600_000)));
-                        transaction.put(TxnWorld.key("z"), TxnWorld.key("v"));
+                        Transaction transaction = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
+                        transaction
+                                .statement()
+                                .put(TxnWorld.key("a"), TxnWorld.key("v".repeat(600_000)));
+                        transaction.statement().put(TxnWorld.key("z"), TxnWorld.key("v"));
                         return Priority.BULK.call(() -> transaction.commit(Timestamp.MAX));
                     });
         }
@@ -75,10 +78,15 @@ class DemotionTest {
             cluster.on(
                     2,
                     () -> {
-                        OldTransaction transaction = cluster.node(2).begin(TxnWorld.READ_COMMITTED);
+                        Transaction transaction = cluster.node(2).begin(TxnWorld.READ_COMMITTED);
                         if (locksRow) {
                             transaction.beginStatement();
-                            transaction.lock(List.of(TxnWorld.key("k0")), WaitPolicy.WAIT);
+                            transaction
+                                    .statement()
+                                    .lock(
+                                            List.of(TxnWorld.key("k0")),
+                                            RowLock.UPDATE,
+                                            WaitPolicy.WAIT);
                         }
                         return Demotion.watch(() -> scanAndCommit(transaction));
                     });
@@ -92,17 +100,18 @@ class DemotionTest {
         return Fate.ANSWERED;
     }
 
-    private static Timestamp scanAndCommit(OldTransaction transaction) {
+    private static Timestamp scanAndCommit(Transaction transaction) {
         transaction.beginStatement();
         for (int pass = 0; pass < 10; pass++) {
             try (RowCursor rows =
-                    transaction.scan(
-                            new KeyRange(TxnWorld.key("k"), TxnWorld.key("l")), false, 0)) {
+                    transaction
+                            .statement()
+                            .scan(new KeyRange(TxnWorld.key("k"), TxnWorld.key("l")), false, 0)) {
                 assertThat(Stream.generate(rows::next).takeWhile(Objects::nonNull).count())
                         .isEqualTo(10);
             }
         }
-        transaction.put(TxnWorld.key("sum"), TxnWorld.key("1"));
+        transaction.statement().put(TxnWorld.key("sum"), TxnWorld.key("1"));
         return transaction.commit(Timestamp.MAX);
     }
 }

@@ -70,7 +70,7 @@ class GarbageCollectionTest {
                         () -> leader,
                         TxnFaults.NONE)
                 .collectGarbage(
-                        ids,
+                        () -> ids,
                         new GarbageConfig(keptMillis, intervalSeconds * 1_000_000_000L),
                         new DeadRanges());
     }

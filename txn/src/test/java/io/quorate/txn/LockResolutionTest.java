@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.ModelRegions.Faults;
 import io.quorate.txn.model.TxnWorld;
@@ -69,17 +70,17 @@ class LockResolutionTest {
                                 return Fate.ANSWERED;
                             },
                     TxnFaults.NONE);
-            List<OldTransaction> snapshots = new ArrayList<>();
+            List<Transaction> snapshots = new ArrayList<>();
             for (int i = 0; i < readers; i++) {
                 cluster.env(2)
                         .tasks()
                         .start(
                                 "read",
                                 () -> {
-                                    OldTransaction reader =
+                                    Transaction reader =
                                             cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
                                     reader.beginStatement();
-                                    assertThat(reader.get(TxnWorld.key("m1")))
+                                    assertThat(reader.statement().get(TxnWorld.key("m1")))
                                             .isEqualTo(TxnWorld.key("0"));
                                     snapshots.add(reader);
                                 });
@@ -89,8 +90,8 @@ class LockResolutionTest {
             assertThat(snapshots).hasSize(readers);
             assertThat(pushes).hasValueLessThanOrEqualTo(2);
             assertThat(committed.peek()).isTrue();
-            for (OldTransaction reader : snapshots) {
-                assertThat(cluster.on(2, () -> reader.get(PRIMARY)))
+            for (Transaction reader : snapshots) {
+                assertThat(cluster.on(2, () -> reader.statement().get(PRIMARY)))
                         .as("committed after the snapshot")
                         .isEqualTo(TxnWorld.key("0"));
             }
@@ -203,13 +204,21 @@ class LockResolutionTest {
             cluster.on(
                     4,
                     () -> {
-                        OldTransaction transaction = cluster.node(4).begin(TxnWorld.READ_COMMITTED);
+                        Transaction transaction = cluster.node(4).begin(TxnWorld.READ_COMMITTED);
                         List<ByteSlice> givenUp = List.of(TxnWorld.key("b1"), TxnWorld.key("c1"));
-                        assertThatThrownBy(() -> transaction.lock(givenUp, WaitPolicy.WAIT))
+                        assertThatThrownBy(() ->
+                                        transaction
+                                                .statement()
+                                                .lock(givenUp, RowLock.UPDATE, WaitPolicy.WAIT))
                                 .hasMessageContaining("does not answer");
-                        transaction.lock(
-                                KEYS.stream().map(TxnWorld::key).toList(), WaitPolicy.WAIT);
-                        KEYS.forEach(key -> transaction.put(TxnWorld.key(key), TxnWorld.key("1")));
+                        transaction
+                                .statement()
+                                .lock(
+                                        KEYS.stream().map(TxnWorld::key).toList(),
+                                        RowLock.UPDATE,
+                                        WaitPolicy.WAIT);
+                        KEYS.forEach(key ->
+                                transaction.statement().put(TxnWorld.key(key), TxnWorld.key("1")));
                         return transaction.commit(Timestamp.MAX);
                     });
             cluster.world().runFor(Duration.ofSeconds(5));
@@ -230,7 +239,8 @@ class LockResolutionTest {
                     () ->
                             cluster.node(4)
                                     .begin(TxnWorld.READ_COMMITTED)
-                                    .lock(keys, WaitPolicy.WAIT));
+                                    .statement()
+                                    .lock(keys, RowLock.UPDATE, WaitPolicy.WAIT));
             cluster.kill(4);
             cluster.world().runFor(Duration.ofSeconds(60));
 
@@ -300,12 +310,14 @@ class LockResolutionTest {
                 .start(
                         "commit",
                         () -> {
-                            OldTransaction transaction =
+                            Transaction transaction =
                                     cluster.node(node).begin(TxnWorld.SERIALIZABLE);
                             transaction.beginStatement();
-                            transaction.get(TxnWorld.key("z"));
+                            transaction.statement().get(TxnWorld.key("z"));
                             rows.forEach((key, value) ->
-                                    transaction.put(TxnWorld.key(key), TxnWorld.key(value)));
+                                    transaction
+                                            .statement()
+                                            .put(TxnWorld.key(key), TxnWorld.key(value)));
                             transaction.commit(Timestamp.MAX);
                             committed.complete(true);
                         });

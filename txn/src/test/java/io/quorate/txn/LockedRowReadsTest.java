@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.model.TxnWorld;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,17 +20,18 @@ class LockedRowReadsTest {
                     cluster.on(
                             1,
                             () -> {
-                                OldTransaction writer = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
+                                Transaction writer = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
                                 writer.beginStatement();
-                                writer.put(key, value);
+                                writer.statement().put(key, value);
                                 writer.commit(() -> Timestamp.MAX);
-                                OldTransaction locker =
-                                        cluster.node(1).begin(TxnWorld.READ_COMMITTED);
+                                Transaction locker = cluster.node(1).begin(TxnWorld.READ_COMMITTED);
                                 locker.beginStatement();
-                                locker.lockNewest(key, RowLock.UPDATE);
+                                locker.statement().lockNewest(key, RowLock.UPDATE);
                                 locker.beginStatement();
                                 long before = locker.keysRead();
-                                assertThat(locker.lockNewest(key, RowLock.NO_KEY_UPDATE))
+                                assertThat(
+                                                locker.statement()
+                                                        .lockNewest(key, RowLock.NO_KEY_UPDATE))
                                         .isEqualTo(value);
                                 return locker.keysRead() - before;
                             });

@@ -9,7 +9,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.txn.internal.OwnTransactions;
 import io.quorate.txn.internal.RecordTable;
 import io.quorate.txn.internal.StoredRecord;
-import io.quorate.txn.internal.TransactionManager;
 import io.quorate.txn.model.TxnWorld;
 import java.util.List;
 import java.util.Objects;
@@ -78,7 +77,7 @@ class OwnStateTest {
             cluster.on(
                     1,
                     () -> {
-                        body.accept(new OwnTransactions(new TransactionManager(cluster.node(1))));
+                        body.accept(new OwnTransactions(cluster.node(1)));
                         return true;
                     });
         }

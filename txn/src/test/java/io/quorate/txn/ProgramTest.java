@@ -12,8 +12,8 @@ import io.quorate.sim.SimRandom;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TxnFaults;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.Transaction.Piece;
 import io.quorate.txn.internal.Transaction.Program;
 import io.quorate.txn.internal.Transaction.ProgramCursor;
@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -78,13 +77,13 @@ class ProgramTest {
     }
 
     private static boolean compare(TxnWorld cluster, SimRandom random) {
-        OldTransaction transaction = cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
+        Transaction transaction = cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
         transaction.beginStatement();
         for (int round = 0; round < 20; round++) {
-            OldTransaction other = cluster.node(3).begin(TxnWorld.REPEATABLE_READ);
+            Transaction other = cluster.node(3).begin(TxnWorld.REPEATABLE_READ);
             other.beginStatement();
             for (int i = round; i < KEYS; i += 17) {
-                other.put(TxnWorld.key(key(i)), TxnWorld.key("newer"));
+                other.statement().put(TxnWorld.key(key(i)), TxnWorld.key("newer"));
             }
             cluster.env(3).tasks().start("commit", () -> other.commit(Timestamp.MAX));
             int from = random.nextInt(KEYS / 2);
@@ -94,7 +93,8 @@ class ProgramTest {
             List<String> shown = new ArrayList<>();
             KeyRange before = null;
             Program program = new Program(LIST, random.nextInt(2) == 0);
-            try (ProgramCursor pieces = Objects.requireNonNull(transaction.run(ranges, program))) {
+            try (ProgramCursor pieces =
+                    Objects.requireNonNull(transaction.statement().run(ranges, program))) {
                 for (Piece piece = pieces.next(); piece != null; piece = pieces.next()) {
                     shown.addAll(piece.result().toUtf8().lines().toList());
                     assertThat(before == null || isBefore(before, piece.range())).isTrue();
@@ -111,28 +111,27 @@ class ProgramTest {
     }
 
     /// Ranges that are read together have the rows of each.
-    private static void scanEach(OldTransaction transaction, SimRandom random) {
+    private static void scanEach(Transaction transaction, SimRandom random) {
         List<KeyRange> ranges = new ArrayList<>();
         for (int from = random.nextInt(50); from < KEYS; from += 12 + random.nextInt(40)) {
             ranges.add(range(from, from + random.nextInt(12)));
         }
-        List<@Nullable List<String>> expected = new ArrayList<>();
+        List<List<String>> expected = new ArrayList<>();
         for (KeyRange range : ranges) {
             List<String> rows = scan(transaction, List.of(range));
-            expected.add(rows.size() < 7 ? rows : null);
+            expected.add(rows.subList(0, Math.min(7, rows.size())));
         }
-        List<@Nullable List<String>> found = new ArrayList<>();
-        for (List<KeyValue> rows : transaction.scanEach(ranges, 7)) {
+        List<List<String>> found = new ArrayList<>();
+        for (List<KeyValue> rows :
+                transaction.statement().scan(ranges, 7, Transaction.SCAN_EACH_BYTES_MAX)) {
             found.add(
-                    rows == null
-                            ? null
-                            : rows.stream()
-                                    .map(row -> row.key().toUtf8() + "=" + row.value().toUtf8())
-                                    .toList());
+                    rows.stream()
+                            .map(row -> row.key().toUtf8() + "=" + row.value().toUtf8())
+                            .toList());
         }
         assertThat(found).isEqualTo(expected);
 
-        List<List<KeyValue>> fronts = transaction.scanFronts(ranges, 3);
+        List<List<KeyValue>> fronts = transaction.statement().scan(ranges, 3, Long.MAX_VALUE);
         assertThat(fronts).hasSameSizeAs(ranges);
         for (int i = 0; i < ranges.size(); i++) {
             assertThat(fronts.get(i))
@@ -146,10 +145,10 @@ class ProgramTest {
         return left.end() != null && left.end().compareTo(right.start()) <= 0;
     }
 
-    private static List<String> scan(OldTransaction transaction, List<KeyRange> ranges) {
+    private static List<String> scan(Transaction transaction, List<KeyRange> ranges) {
         List<String> shown = new ArrayList<>();
         for (KeyRange range : ranges) {
-            try (RowCursor rows = transaction.scan(range, false, 0)) {
+            try (RowCursor rows = transaction.statement().scan(range, false, 0)) {
                 for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                     shown.add(row.key().toUtf8() + "=" + row.value().toUtf8());
                 }
@@ -176,10 +175,11 @@ class ProgramTest {
     }
 
     private static List<String> listAll(TxnWorld cluster) {
-        OldTransaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
+        Transaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
         transaction.beginStatement();
         List<String> shown = new ArrayList<>();
-        try (ProgramCursor pieces = transaction.run(List.of(range(0, KEYS)), Program.of(LIST))) {
+        try (ProgramCursor pieces =
+                transaction.statement().run(List.of(range(0, KEYS)), Program.of(LIST))) {
             for (Piece piece = pieces.next(); piece != null; piece = pieces.next()) {
                 shown.addAll(piece.result().toUtf8().lines().toList());
             }
@@ -202,12 +202,13 @@ class ProgramTest {
     }
 
     private static List<Long> megabytesReadAhead(TxnWorld cluster) {
-        OldTransaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
+        Transaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
         transaction.beginStatement();
         KeyRange all = new KeyRange(TxnWorld.key("k"), TxnWorld.key("z"));
         List<Long> ahead = new ArrayList<>();
         try (ProgramCursor batches =
-                Objects.requireNonNull(transaction.run(List.of(all), Program.of(LIST)))) {
+                Objects.requireNonNull(
+                        transaction.statement().run(List.of(all), Program.of(LIST)))) {
             long taken = 0;
             for (int i = 0; i < 5; i++) {
                 taken += Objects.requireNonNull(batches.next()).result().length();
@@ -224,16 +225,20 @@ class ProgramTest {
             cluster.on(
                     1,
                     () -> {
-                        OldTransaction transaction =
-                                cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
+                        Transaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
                         transaction.beginStatement();
-                        transaction.put(TxnWorld.key(key(5)), TxnWorld.key("own"));
-                        assertThat(transaction.run(List.of(range(0, 5)), Program.of(LIST)))
+                        transaction.statement().put(TxnWorld.key(key(5)), TxnWorld.key("own"));
+                        assertThat(
+                                        transaction
+                                                .statement()
+                                                .run(List.of(range(0, 5)), Program.of(LIST)))
                                 .isNotNull();
                         assertThat(
-                                        transaction.run(
-                                                List.of(range(0, 2), range(4, 6)),
-                                                Program.of(LIST)))
+                                        transaction
+                                                .statement()
+                                                .run(
+                                                        List.of(range(0, 2), range(4, 6)),
+                                                        Program.of(LIST)))
                                 .isNull();
                         return true;
                     });

@@ -8,11 +8,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.TransactionManager.Outcome;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.TxnWorld;
@@ -121,7 +122,7 @@ class UnknownOutcomeTest {
                 return Told.ABORTED;
             }
             String token = String.valueOf(error.detail());
-            Outcome outcome = cluster.on(2, () -> cluster.node(2).outcome(token));
+            Outcome outcome = cluster.on(2, () -> cluster.node(2).outcome(token, _ -> false));
             assertThat(outcome).as(where).isNotEqualTo(Outcome.IN_PROGRESS);
             assertThat(rows).as(where).isEqualTo(outcome == Outcome.COMMITTED ? AFTER : BEFORE);
             return Told.UNKNOWN;
@@ -129,13 +130,13 @@ class UnknownOutcomeTest {
     }
 
     private static Object transfer(TxnWorld cluster, TransactionOptions options) {
-        OldTransaction transaction = cluster.node(1).begin(options);
+        Transaction transaction = cluster.node(1).begin(options);
         try {
             transaction.beginStatement();
             transaction.countAsRead(KeyRange.prefix(TxnWorld.key("z")));
             List<ByteSlice> keys = KEYS.stream().map(TxnWorld::key).toList();
-            transaction.lock(keys, WaitPolicy.WAIT);
-            keys.forEach(key -> transaction.put(key, TxnWorld.key("1")));
+            transaction.statement().lock(keys, RowLock.UPDATE, WaitPolicy.WAIT);
+            keys.forEach(key -> transaction.statement().put(key, TxnWorld.key("1")));
             return transaction.commit(Timestamp.MAX);
         } catch (QuorateException error) {
             transaction.rollback();

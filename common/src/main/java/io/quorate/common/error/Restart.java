@@ -41,10 +41,7 @@ public enum Restart {
 
     /// Null for an ordinary error.
     public static @Nullable Restart of(QuorateException error) {
-        // A program's own Transaction reports a newer row by its code alone.
-        return error.restart() == null && error.code() == ErrorCode.NEWER_ROW
-                ? NEWER_ROW
-                : error.restart();
+        return error.restart();
     }
 
     /// Whether the statement can succeed in the same transaction, with a new snapshot and a plan that is valid there.

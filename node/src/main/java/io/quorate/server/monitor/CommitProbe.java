@@ -11,9 +11,9 @@ import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
-import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ final class CommitProbe {
     private static final long KNOWN_NANOS = 15_000_000_000L;
 
     private final Env env;
-    private final OldTransactionManager transactions;
+    private final TransactionManager transactions;
     private final ByteSlice key;
     private final Cancellation closing = new Cancellation();
 
@@ -53,7 +53,7 @@ final class CommitProbe {
 
     private record Verdict(long nanos, @Nullable String problem) {}
 
-    CommitProbe(Env env, OldTransactionManager transactions) {
+    CommitProbe(Env env, TransactionManager transactions) {
         this.env = env;
         this.transactions = transactions;
         key = ByteSlice.utf8("h" + env.node().value());
@@ -141,12 +141,12 @@ final class CommitProbe {
     }
 
     private void commit() {
-        OldTransaction transaction =
+        Transaction transaction =
                 transactions.begin(
                         new TransactionOptions(
                                 Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, true, 0));
         try {
-            transaction.delete(key);
+            transaction.statement().delete(key);
             transaction.commit(Timestamp.MAX);
         } catch (RuntimeException failure) {
             transaction.rollback();

@@ -19,7 +19,7 @@ import io.quorate.sql.internal.NodeHistory;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.tso.internal.ClusterSurvey;
-import io.quorate.txn.api.OldTransactionManager;
+import io.quorate.txn.internal.TransactionManager;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,7 +57,7 @@ public final class NodeMonitor implements AutoCloseable {
             Env env,
             QuorateSql sql,
             NodeHistory history,
-            OldTransactionManager transactions,
+            TransactionManager transactions,
             ClusterNodes nodes,
             @Nullable ClusterClock clock,
             BooleanSupplier servesClients,

@@ -76,7 +76,6 @@ import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.internal.TransactionManager;
 import java.util.EnumSet;
 import java.util.List;
@@ -131,7 +130,7 @@ public final class QuorateSql
     /// @param processors that this node can count on
     public QuorateSql(
             Env env,
-            OldTransactionManager transactions,
+            TransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -151,7 +150,7 @@ public final class QuorateSql
     /// An engine whose clients have the given limits.
     public QuorateSql(
             Env env,
-            OldTransactionManager transactions,
+            TransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -166,7 +165,7 @@ public final class QuorateSql
     /// @param cacheBytes the node's storage memory
     public QuorateSql(
             Env env,
-            OldTransactionManager transactions,
+            TransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -194,7 +193,7 @@ public final class QuorateSql
     /// @param processors that it can count on
     public QuorateSql(
             Env env,
-            OldTransactionManager transactions,
+            TransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -215,7 +214,7 @@ public final class QuorateSql
 
     private QuorateSql(
             Env env,
-            OldTransactionManager manager,
+            TransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -226,7 +225,6 @@ public final class QuorateSql
         this.env = env;
         this.meta = meta;
         this.limits = limits;
-        TransactionManager transactions = new TransactionManager(manager);
         ServiceFactory factory =
                 new ServiceFactory(env, transactions, oracle, meta, regions, memory, processors);
         events = new ClusterEvents(env, meta::nodes);

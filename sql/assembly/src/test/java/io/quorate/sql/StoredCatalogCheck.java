@@ -12,7 +12,6 @@ import io.quorate.sql.script.Statements;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
@@ -71,11 +70,11 @@ public final class StoredCatalogCheck {
         TransactionOptions options =
                 new TransactionOptions(
                         Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, false, false, 0);
-        OldTransaction writer = copy.store().begin(options);
+        Transaction writer = copy.store().begin(options);
         Transaction reader = engine.utilities().history().transactions().begin(options);
         try (Transaction.RowCursor rows = reader.statement().scan(CATALOG_ROWS, false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
-                writer.put(row.key(), row.value());
+                writer.statement().put(row.key(), row.value());
             }
         } finally {
             reader.rollback();

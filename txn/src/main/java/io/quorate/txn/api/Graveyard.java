@@ -23,13 +23,10 @@ public interface Graveyard {
     List<KeyRange> deadSince(Timestamp safePoint);
 
     /// The safe point stays at or below this timestamp, however old it is.
-    default Timestamp heldAt() {
-        return Timestamp.MAX;
-    }
-
-    /// As [#heldAt()], for a collector that keeps old versions this long.
+    ///
+    /// @param keptMillis how long the collector keeps old versions anyway
     default Timestamp heldAt(long keptMillis) {
-        return heldAt();
+        return Timestamp.MAX;
     }
 
     /// All that was in these ranges is deleted.

@@ -15,13 +15,10 @@ public interface PageLoader {
     @Nullable KeyValue load(LoadPage page);
 
     /// As [#load(LoadPage)], for a page that may be loaded several times, even after others have begun to write its keys.
-    /// A row that was loaded with the same `start` is no duplicate, and is never written again. The default is for a store
-    /// in one process, where no load is repeated.
+    /// A row that was loaded with the same `start` is no duplicate, and is never written again.
     ///
     /// @param start a timestamp of no transaction, drawn after the start of one that runs until the page is loaded
-    default @Nullable KeyValue load(LoadPage page, Timestamp start) {
-        return load(page);
-    }
+    @Nullable KeyValue load(LoadPage page, Timestamp start);
 
     /// Inserts the rows whose keys are absent, unlocked and unchanged since a snapshot, while transactions write among
     /// them. Returns the rows that may be missing afterwards.

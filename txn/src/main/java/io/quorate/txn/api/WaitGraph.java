@@ -10,35 +10,15 @@ import java.util.function.IntPredicate;
 
 /// The cluster's deadlock detector, for waits other than those for row locks. Transactions report their own.
 public interface WaitGraph {
-    /// Finds no deadlock.
-    WaitGraph NONE =
-            new WaitGraph() {
-                @Override
-                public void identifyWaiters(Function<Timestamp, Waiter> waiterOf) {}
-
-                @Override
-                public Verdict waits(Waiter waiter, List<Blocker> blockers, long ttlMillis) {
-                    return new Verdict.KeepWaiting();
-                }
-
-                @Override
-                public void waitsNoMore(Waiter waiter) {}
-
-                @Override
-                public List<RowWait> rowWaits() {
-                    return List.of();
-                }
-            };
-
     /// Tells how to find the session of a transaction that waits for a row lock. Called on the waiting thread.
     void identifyWaiters(Function<Timestamp, Waiter> waiterOf);
 
     /// Tells which of this node's sessions count as younger than every transaction, by process id.
     /// The answer must not change during a wait.
-    default void identifyPreferredVictims(IntPredicate sessions) {}
+    void identifyPreferredVictims(IntPredicate sessions);
 
     /// Names a listener for this node's victims of deadlocks, except for commits that give way by design. Called on the waiting thread.
-    default void reportVictims(Consumer<Waiter> listener) {}
+    void reportVictims(Consumer<Waiter> listener);
 
     /// Replaces what `waiter` waits for. It is forgotten unless repeated within `ttlMillis`.
     Verdict waits(Waiter waiter, List<Blocker> blockers, long ttlMillis);

@@ -46,7 +46,7 @@ public final class RunningTransactions {
         env.metrics().gauge("quorate_txn_oldest_hold_seconds", this::oldestHoldSeconds);
     }
 
-    /// See [io.quorate.txn.internal.InternalTransactionManager#setAgeLimit].
+    /// See [io.quorate.txn.internal.TransactionManager#setAgeLimit].
     public void setAgeLimit(LongSupplier seconds) {
         limitSeconds = seconds;
     }

@@ -56,9 +56,7 @@ public interface ConstraintAccess {
 
     /// Follows the transaction's writes from now on, including those of triggers. The supplier gives the key of the next one, or null
     /// while there is none. It is invalid after a rollback of writes that precede its position.
-    ///
-    /// @return null if the transaction keeps no log of its writes
-    @Nullable Supplier<@Nullable ByteSlice> followWrites();
+    Supplier<@Nullable ByteSlice> followWrites();
 
     /// Runs work that takes locks. If one would have to wait, all of them are released and the result is false.
     boolean withoutWaiting(Runnable work);

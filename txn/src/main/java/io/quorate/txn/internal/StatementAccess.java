@@ -48,16 +48,11 @@ public interface StatementAccess {
     /// Returns the values of [attached keys][AttachedKeys] whose owners the statement has read, even
     /// if they have been deleted since. A value is null only if the data is damaged. The caller
     /// bounds their size.
-    default List<@Nullable ByteSlice> getAttached(List<ByteSlice> keys) {
-        return Check.present(get(keys, Long.MAX_VALUE), "there is no limit");
-    }
+    List<@Nullable ByteSlice> getAttached(List<ByteSlice> keys);
 
     /// Passes on the committed keys of a range and their values in order, with the attached keys
-    /// that other scans skip. The transaction's own writes may be missing. Requires
-    /// [Transaction#hasAttachedKeys].
-    default void scanWithAttached(KeyRange range, BiConsumer<ByteSlice, ByteSlice> action) {
-        throw Check.unreachable("this transaction has no attached keys");
-    }
+    /// that other scans skip. The transaction's own writes may be missing.
+    void scanWithAttached(KeyRange range, BiConsumer<ByteSlice, ByteSlice> action);
 
     /// The first `rowsMax` rows of each range, or all that it has. There is no list if they exceed `bytesMax` together.
     ///
@@ -196,9 +191,7 @@ public interface StatementAccess {
 
     /// As [#writeWithRow], for a key that has no value in the statement's view. The statement must
     /// also write the row, whose check then proves that the key still has none at the commit.
-    default void addWithRow(ByteSlice key, ByteSlice value, ByteSlice rowKey) {
-        writeWithRow(key, value, rowKey);
-    }
+    void addWithRow(ByteSlice key, ByteSlice value, ByteSlice rowKey);
 
     /// Locks and checks the keys that the statement has inserted so far, all keys of a region at once. Throws NEWER_ROW if the run is
     /// stale. A statement calls this at its end, and may do so earlier. Without that, the commit checks the keys.

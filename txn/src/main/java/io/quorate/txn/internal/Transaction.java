@@ -6,24 +6,17 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction as the SQL engine uses it: its statements, its savepoints and its end. All reads, locks and writes go through a
-/// [TxnStatement]. One thread uses it at a time.
-///
-/// Programs use the released [OldTransaction] instead, which is an adapter over this type. It also describes the errors, and the methods
-/// that have no comment here.
+/// A transaction: its statements, its savepoints and its end. All reads, locks and writes go through
+/// a [TxnStatement]. Writes are buffered until the commit, and reads see them. One thread uses it at
+/// a time. After an error other than NEWER_ROW and LOCK_NOT_AVAILABLE, the caller must roll back.
 public interface Transaction {
-    /// Unwraps one of Quorate's transactions, and adapts any other.
-    static Transaction of(OldTransaction released) {
-        return released instanceof Wrapper own ? own.unwrap() : new AdaptedTransaction(released);
-    }
-
     // Statements.
 
     /// The running statement, which inside a routine is the innermost one. A new transaction is in its first statement.
@@ -34,9 +27,7 @@ public interface Transaction {
 
     /// As [#beginStatement], but a transaction that has neither started nor read stays as it is.
     /// Its first snapshot is drawn later anyway.
-    default void renewSnapshot() {
-        beginStatement();
-    }
+    void renewSnapshot();
 
     /// Takes back the writes of the running statement, and begins a new one. The locks stay.
     void restartStatement();
@@ -53,8 +44,10 @@ public interface Transaction {
 
     // Savepoints.
 
+    /// Marks the writes and locks so far, for [#rollbackTo].
     int savepoint();
 
+    /// Undoes the writes since a savepoint and releases the locks. Later savepoints become invalid.
     void rollbackTo(int savepoint);
 
     /// Marks the writes and locks so far. The result acts as [#rollbackTo], but the mark is no savepoint, so it needs no release.
@@ -70,6 +63,7 @@ public interface Transaction {
 
     Timestamp start();
 
+    /// The start timestamp if it is drawn and the transaction has not ended. Any thread may call it.
     @Nullable Timestamp startedAt();
 
     /// Lets a READ COMMITTED transaction that begins with the lock of one row start up to 100 ms in the past, which saves a call to
@@ -79,6 +73,7 @@ public interface Transaction {
     /// Whether it has started in the past in that way.
     boolean hasSpareStart();
 
+    /// Orders the commit after another one whose effect this transaction uses without reading it.
     void dependOn(Timestamp commit);
 
     /// Keeps the commit from listing the written keys in the region of the primary key.
@@ -97,8 +92,10 @@ public interface Transaction {
 
     boolean isOptimistic();
 
+    /// Replaces the lock timeout of the options for later waits, including those of the commit.
     void setLockTimeout(long millis);
 
+    /// Whether later reads may use this node's replicas instead of the leaders. The results are equal.
     void setFollowerReads(boolean allowed);
 
     /// Whether reads may use the node's copies of reference tables, as they do at first.
@@ -106,10 +103,14 @@ public interface Transaction {
 
     // What all statements have read, locked and written.
 
+    /// The number of keys requested from regions or returned by scans, without pushdown.
     long keysRead();
 
+    /// Has a SERIALIZABLE commit validate a range that [TransactionManager#readAt] has read for it,
+    /// even inside an [excluded][#excludeFromValidation] range.
     void countAsRead(KeyRange range);
 
+    /// Leaves later reads in a range out of SERIALIZABLE validation, since something else protects them.
     void excludeFromValidation(KeyRange range);
 
     /// Lets an optimistic commit report a duplicate of a deferrable key instead of a conflict. A value of such a key is locked as the
@@ -120,14 +121,10 @@ public interface Transaction {
 
     boolean hasWrites();
 
+    /// Whether it has written or locked a key of the range.
     boolean hasTouched(KeyRange range);
 
-    /// Whether scans skip [attached keys][io.quorate.region.internal.AttachedKeys]. Otherwise none may
-    /// be written.
-    default boolean hasAttachedKeys() {
-        return false;
-    }
-
+    /// The approximate size of the requests that commit its writes.
     long requestBytes();
 
     /// Passes the values of all earlier and later writes through a function when they are read or committed.
@@ -152,12 +149,20 @@ public interface Transaction {
     /// @param table its definition if it gains the option, and the commit is to check its size; otherwise null
     void redefineReferenceTable(long id, @Nullable ReferenceTable table);
 
+    /// Commits and ends the transaction, also if it fails. In autocommit a conflict is NEWER_ROW: the
+    /// statement should run again in a new transaction.
+    ///
+    /// @param maxCommit gives the latest allowed commit timestamp, and is called again if the commit
+    ///     takes longer. It throws if the transaction may no longer commit
+    /// @return the commit timestamp, or the start or a recent timestamp if nothing was written
     Timestamp commit(Supplier<Timestamp> maxCommit);
 
     default Timestamp commit(Timestamp maxCommit) {
         return commit(() -> maxCommit);
     }
 
+    /// Ends the transaction without its writes. Network failures throw nothing: the next transaction
+    /// that meets a remaining lock resolves it.
     void rollback();
 
     /// How the nested statements relate to their caller.
@@ -168,11 +173,6 @@ public interface Transaction {
         OWN_VIEWS,
         /// As `OWN_VIEWS`, and it does not see their writes until it writes itself or [StatementAccess#showNestedWrites] is called.
         OWN_VIEWS_HIDDEN
-    }
-
-    /// A released [OldTransaction] that stands for an internal one.
-    interface Wrapper extends OldTransaction {
-        Transaction unwrap();
     }
 
     /// What one read of several ranges fetches at most, besides one page.
@@ -194,18 +194,18 @@ public interface Transaction {
         /// Runs an action whose reads through the transaction see this view. It must not write.
         void read(Runnable action);
 
-        /// Inside [#read], locks a row of the view. At READ COMMITTED a newer version is locked and returned, since
-        /// a cursor cannot restart. Null if the row is gone, skipped, or was written by this transaction since.
-        default @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait) {
-            return lock(key, wait);
-        }
-
-        /// In the mode UPDATE.
-        @Nullable LatestRow lock(ByteSlice key, WaitPolicy wait);
+        /// Inside [#read], locks a row of the view, and follows it if its key has changed. At READ
+        /// COMMITTED a newer version is locked and returned, since a cursor cannot restart. Returns
+        /// null if the row is gone or skipped, or this transaction has written it since.
+        ///
+        /// @param isReachable whether the cursor's table has a key. A row that moves elsewhere counts
+        ///     as deleted
+        @Nullable FollowedRow follow(
+                ByteSlice key, RowLock mode, WaitPolicy wait, Predicate<ByteSlice> isReachable);
     }
 
-    /// @param changed whether the view has another value
-    record LatestRow(ByteSlice value, boolean changed) {}
+    /// The newest version of a cursor's row, under the key that it has now.
+    record FollowedRow(ByteSlice key, ByteSlice value, boolean changed) {}
 
     record LockedRow(boolean skipped, @Nullable ByteSlice value) {}
 
@@ -216,7 +216,7 @@ public interface Transaction {
         @Nullable Piece next();
 
         /// Offers a cheaper program for the rows that no region was asked for yet. The results of either must do.
-        default void continueWith(ByteSlice code) {}
+        void continueWith(ByteSlice code);
 
         /// What it took so far.
         Effort effort();

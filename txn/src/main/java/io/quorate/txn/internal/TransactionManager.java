@@ -2,7 +2,6 @@ package io.quorate.txn.internal;
 
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.api.PageLoader;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitGraph;
@@ -10,76 +9,64 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The SQL engine's source of transactions, and its one boundary to the released [OldTransactionManager], which describes the
-/// methods. Quorate's own transactions are unwrapped; any other becomes an [AdaptedTransaction].
-public final class TransactionManager {
-    private final OldTransactionManager manager;
+/// Begins transactions on this node.
+public interface TransactionManager {
+    /// Begins a transaction. A [cancel][io.quorate.common.env.Cancellation] of the caller's work
+    /// ends its waits with QUERY_CANCELED. Only a commit that may have happened waits for its outcome.
+    Transaction begin(TransactionOptions options);
 
-    public record Stale(Transaction transaction, long lagNanos) {}
+    /// As [#begin], but all statements read at `snapshot`, and a later version conflicts with a write.
+    ///
+    /// @param options not READ COMMITTED
+    /// @param snapshot even, and not after the oracle's time
+    Transaction beginAt(TransactionOptions options, Timestamp snapshot);
 
-    public TransactionManager(OldTransactionManager manager) {
-        this.manager = manager;
-    }
+    /// Begins a read-only transaction that does not hold garbage collection back.
+    ///
+    /// @param snapshot the [StatementAccess#readTimestamp] of a running transaction on any node
+    Transaction readAt(Timestamp snapshot);
 
-    public Transaction begin(TransactionOptions options) {
-        return Transaction.of(manager.begin(options));
-    }
+    /// Begins a read-only transaction on a recent snapshot, which this node's replicas serve alone.
+    /// Returns null if no such snapshot has all commits that are older than `lagNanosMax`.
+    @Nullable Stale beginStale(long lagNanosMax);
 
-    public Transaction beginAt(TransactionOptions options, Timestamp snapshot) {
-        return Transaction.of(manager.beginAt(options, snapshot));
-    }
+    /// The lag that [#beginStale] would have now; [Long#MAX_VALUE] if there is no such snapshot.
+    long staleLagNanos();
 
-    public Transaction readAt(Timestamp snapshot) {
-        return Transaction.of(manager.readAt(snapshot));
-    }
+    /// Runs parts of transactions on other nodes.
+    LeafTransactions leaves();
 
-    public @Nullable Stale beginStale(long lagNanosMax) {
-        OldTransactionManager.Stale stale = manager.beginStale(lagNanosMax);
-        return stale == null
-                ? null
-                : new Stale(Transaction.of(stale.transaction()), stale.lagNanos());
-    }
+    /// Sets the source of the [AgeLimit], also for running transactions. It must not block.
+    void setAgeLimit(LongSupplier seconds);
 
-    public long staleLagNanos() {
-        return manager.staleLagNanos();
-    }
+    /// Begins to keep copies of reference tables, and to revoke those of other nodes before a write.
+    ///
+    /// @return frees the copies, when the node stops
+    Runnable copyReferenceTables(ReferenceTables.Source catalog, ReferenceLocks locks);
 
-    /// Null for a program's own manager: forwarded statements would bypass it.
-    public @Nullable LeafTransactions leaves() {
-        return manager instanceof InternalTransactionManager own ? own.leaves() : null;
-    }
+    /// For bulk loads.
+    PageLoader loader();
 
-    /// A program's own manager keeps its own limit.
-    public void setAgeLimit(LongSupplier seconds) {
-        if (manager instanceof InternalTransactionManager own) {
-            own.setAgeLimit(seconds);
-        }
-    }
+    /// Reads one page of committed versions. Throws SNAPSHOT_TOO_OLD if garbage collection has passed
+    /// the query's `since`.
+    ///
+    /// @param query its `until` is even, and not after the oracle's time
+    VersionQuery.Result export(VersionQuery query);
 
-    /// A program's own manager treats them as ordinary tables.
-    public Runnable copyReferenceTables(ReferenceTables.Source catalog, ReferenceLocks locks) {
-        return manager instanceof InternalTransactionManager own
-                ? own.copyReferenceTables(catalog, locks)
-                : () -> {};
-    }
+    /// The deadlock detector, for waits that are not for row locks.
+    WaitGraph waitGraph();
 
-    public PageLoader loader() {
-        return manager.loader();
-    }
+    /// Finds the outcome of a commit by the token in the detail of its error. Rolls the transaction
+    /// back if it is undecided and its locks have expired.
+    ///
+    /// @param isRunning tests a start timestamp. A client may have made the token up, so a
+    ///     transaction that still runs is left alone
+    Outcome outcome(String token, Predicate<Timestamp> isRunning);
 
-    public VersionQuery.Result export(VersionQuery query) {
-        return manager.export(query);
-    }
+    /// @param lagNanos the age of its snapshot when it began, at most
+    record Stale(Transaction transaction, long lagNanos) {}
 
-    public WaitGraph waitGraph() {
-        return manager.waitGraph();
-    }
-
-    public TransactionManager.Outcome outcome(String token, Predicate<Timestamp> isRunning) {
-        return manager.outcome(token, isRunning);
-    }
-
-    public enum Outcome {
+    enum Outcome {
         COMMITTED,
         ABORTED,
         IN_PROGRESS

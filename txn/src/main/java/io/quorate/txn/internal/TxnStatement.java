@@ -2,10 +2,7 @@ package io.quorate.txn.internal;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RowLock;
-import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.Transaction.LatestRow;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The handle of one statement in a transaction. It owns the statement's snapshot, its place among the transaction's writes, the locks
@@ -44,21 +41,6 @@ public interface TxnStatement extends StatementAccess {
     /// Throws the error of the first key that the running statement has inserted and that its snapshot shows. Takes no lock.
     void checkInserts();
 
-    /// Captures what reads see now, for a cursor that is read while later statements run. Null if the implementation cannot.
-    @Nullable InternalView view();
-
-    /// The newest version of a cursor's row, under the key that it has now.
-    record FollowedRow(ByteSlice key, ByteSlice value, boolean changed) {}
-
-    /// A [Transaction.View] that cannot ignore the lock mode.
-    interface InternalView extends Transaction.View {
-        @Override
-        @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait);
-
-        /// As [#lock], but follows a row whose key has changed.
-        ///
-        /// @param isReachable whether the cursor's table has a key. A row that moves elsewhere counts as deleted
-        @Nullable FollowedRow follow(
-                ByteSlice key, RowLock mode, WaitPolicy wait, Predicate<ByteSlice> isReachable);
-    }
+    /// Captures what reads see now, for a cursor that is read while later statements run.
+    Transaction.View view();
 }

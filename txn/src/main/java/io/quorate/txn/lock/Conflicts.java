@@ -2,6 +2,7 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 
 /// The errors of a transaction that lost to another one. They name no key: the client may lack the right to read it.
 public final class Conflicts {
@@ -10,18 +11,14 @@ public final class Conflicts {
     /// A row has a version newer than the statement's snapshot. `rerun` where running the statement
     /// again on a new snapshot helps.
     public static QuorateException newerRow(boolean rerun) {
-        return new QuorateException(
-                        rerun ? ErrorCode.NEWER_ROW : ErrorCode.SERIALIZATION_FAILURE,
-                        "a row was changed by another transaction since it was read")
-                .withHint("Run the transaction again.");
+        return conflict("a row was changed by another transaction since it was read", rerun);
     }
 
     /// Something that a SERIALIZABLE transaction read was changed before its commit. `rerun` as above.
     public static QuorateException readChanged(boolean rerun) {
-        return new QuorateException(
-                        rerun ? ErrorCode.NEWER_ROW : ErrorCode.SERIALIZATION_FAILURE,
-                        "could not serialize access: another transaction changed what this one read")
-                .withHint("Run the transaction again.");
+        return conflict(
+                "could not serialize access: another transaction changed what this one read",
+                rerun);
     }
 
     /// A statement would overwrite what a function or trigger inside it has written, without having read that.
@@ -38,15 +35,20 @@ public final class Conflicts {
     /// The transaction was ended: its locks' time ran out, a region was out of reach, or it stood in a
     /// deadlock. `rerun` as above.
     public static QuorateException rolledBack(String why, boolean rerun) {
-        return new QuorateException(
-                        rerun ? ErrorCode.NEWER_ROW : ErrorCode.SERIALIZATION_FAILURE,
-                        "the transaction was rolled back: " + why)
-                .withHint("Run the transaction again.");
+        return conflict("the transaction was rolled back: " + why, rerun);
     }
 
     /// Ends a forwarded statement, which then runs in its root transaction.
     public static QuorateException leafCannotRelease() {
         return new QuorateException(
                 ErrorCode.LOCK_NOT_AVAILABLE, "a forwarded statement cannot release row locks");
+    }
+
+    private static QuorateException conflict(String message, boolean rerun) {
+        QuorateException error =
+                rerun
+                        ? Restart.NEWER_ROW.error(message)
+                        : new QuorateException(ErrorCode.SERIALIZATION_FAILURE, message);
+        return error.withHint("Run the transaction again.");
     }
 }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /// How keys are to be locked.
 ///
-/// @param waiter the transaction that deadlock detection sees waiting
 /// @param forUpdate the snapshot at which the statement saw the keys
 /// @param upgraded the weaker lock that the transaction has on every key; null where it has none
 /// @param inOrder whether a key is waited for with all earlier ones held, and no later one. Otherwise WAIT
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// @param stopSharing stops the nodes from granting KEY SHARE on keys of reference tables, and gives what they have granted
 public record LockRequest(
         Timestamp start,
-        Timestamp waiter,
         Timestamp forUpdate,
         RowLock mode,
         @Nullable HeldLock upgraded,

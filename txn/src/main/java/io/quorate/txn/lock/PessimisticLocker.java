@@ -59,7 +59,7 @@ public final class PessimisticLocker {
                 new LockWait(
                         calls.env(),
                         detector,
-                        request.waiter(),
+                        request.start(),
                         request.timeoutMillis(),
                         !table.isEmpty() || keys.size() > 1,
                         false)) {

@@ -24,7 +24,7 @@ public record VersionReader(RegionCalls calls, LockResolver resolver) {
     private static final long BACKOFF_FIRST_NANOS = 2_000_000;
     private static final long BACKOFF_MAX_NANOS = 200_000_000;
 
-    /// See [io.quorate.txn.api.OldTransactionManager#export].
+    /// See [io.quorate.txn.internal.TransactionManager#export].
     public VersionQuery.Result read(VersionQuery query) {
         Env env = calls.env();
         ByteSlice key = query.range().start();

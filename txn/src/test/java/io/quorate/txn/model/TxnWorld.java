@@ -7,9 +7,9 @@ import io.quorate.sim.SimWorld;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.ModelRegions.Faults;
 import java.util.List;
@@ -104,9 +104,9 @@ public final class TxnWorld implements AutoCloseable {
         on(
                 id,
                 () -> {
-                    OldTransaction transaction = node(id).begin(READ_COMMITTED);
+                    Transaction transaction = node(id).begin(READ_COMMITTED);
                     transaction.beginStatement();
-                    rows.forEach((key, value) -> transaction.put(key(key), key(value)));
+                    rows.forEach((key, value) -> transaction.statement().put(key(key), key(value)));
                     return transaction.commit(io.quorate.tso.api.Timestamp.MAX);
                 });
     }
@@ -116,11 +116,12 @@ public final class TxnWorld implements AutoCloseable {
         return on(
                 id,
                 () -> {
-                    OldTransaction transaction = node(id).begin(REPEATABLE_READ);
+                    Transaction transaction = node(id).begin(REPEATABLE_READ);
                     transaction.beginStatement();
                     Map<String, String> rows = new TreeMap<>();
                     transaction
-                            .getAll(keys.stream().map(ByteSlice::utf8).toList())
+                            .statement()
+                            .get(keys.stream().map(ByteSlice::utf8).toList())
                             .forEach((key, value) -> rows.put(key.toUtf8(), value.toUtf8()));
                     transaction.rollback();
                     return rows;

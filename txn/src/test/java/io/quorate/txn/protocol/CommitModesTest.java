@@ -26,9 +26,9 @@ import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.TransactionManager;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
@@ -191,10 +191,12 @@ class CommitModesTest {
                         .begin(
                                 SNAPSHOT,
                                 transaction ->
-                                        transaction.lock(
-                                                List.of(key("m1")),
-                                                RowLock.UPDATE,
-                                                WaitPolicy.NOWAIT));
+                                        transaction
+                                                .statement()
+                                                .lock(
+                                                        List.of(key("m1")),
+                                                        RowLock.UPDATE,
+                                                        WaitPolicy.NOWAIT));
                 assertThat(world.world.nowNanos() - began).isLessThan(100 * ProtocolWorld.MILLI);
             });
         }
@@ -279,7 +281,9 @@ class CommitModesTest {
         if (random.chance(0.5)) {
             assertThat(world.observer.read(keys)).as(where).containsOnly(expected);
         }
-        assertThat(world.observer.call(() -> world.observer.transactions.outcome(token)))
+        assertThat(
+                        world.observer.call(
+                                () -> world.observer.transactions.outcome(token, _ -> false)))
                 .as(where)
                 .isEqualTo(
                         death.commits()
@@ -291,10 +295,14 @@ class CommitModesTest {
                 world.observer.begin(
                         SNAPSHOT,
                         transaction ->
-                                transaction.lock(
-                                        Arrays.stream(keys).map(ProtocolWorld::key).toList(),
-                                        RowLock.UPDATE,
-                                        WaitPolicy.NOWAIT));
+                                transaction
+                                        .statement()
+                                        .lock(
+                                                Arrays.stream(keys)
+                                                        .map(ProtocolWorld::key)
+                                                        .toList(),
+                                                RowLock.UPDATE,
+                                                WaitPolicy.NOWAIT));
         assertThat(next.commits()).isTrue();
         assertThat(world.locks()).as(where).isEmpty();
     }
@@ -308,6 +316,7 @@ class CommitModesTest {
                 String.valueOf(
                         resolver.transactions
                                 .begin(SNAPSHOT)
+                                .statement()
                                 .get(key(keys[random.nextInt(keys.length)]))));
         world.sleep(100);
         kill(world, resolver);
@@ -356,12 +365,12 @@ class CommitModesTest {
                 : SNAPSHOT;
     }
 
-    private static Consumer<OldTransaction> change(Mode mode, String suffix) {
+    private static Consumer<Transaction> change(Mode mode, String suffix) {
         return transaction -> {
-            transaction.get(key("a0"));
+            transaction.statement().get(key("a0"));
             List<ByteSlice> keys = mode.keys(suffix).stream().map(ProtocolWorld::key).toList();
-            transaction.lock(keys, RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
-            keys.forEach(key -> transaction.put(key, key("1")));
+            transaction.statement().lock(keys, RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
+            keys.forEach(key -> transaction.statement().put(key, key("1")));
         };
     }
 

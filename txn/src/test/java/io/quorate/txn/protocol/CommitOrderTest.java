@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.internal.Transaction;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -38,15 +37,15 @@ class CommitOrderTest {
         try (ProtocolWorld world = new ProtocolWorld(1)) {
             world.run(() ->
                     world.observer.call(() -> {
-                        OldTransaction copier =
+                        Transaction copier =
                                 world.observer.transactions.begin(ProtocolWorld.AUTOCOMMIT);
                         copier.beginStatement();
-                        copier.put(COPY, key("1"));
-                        OldTransaction writer =
+                        copier.statement().put(COPY, key("1"));
+                        Transaction writer =
                                 world.observer.transactions.begin(ProtocolWorld.AUTOCOMMIT);
-                        writer.put(SOURCE, key("1"));
+                        writer.statement().put(SOURCE, key("1"));
                         Timestamp written = writer.commit(Timestamp.MAX);
-                        readSource.accept(Transaction.of(copier));
+                        readSource.accept(copier);
                         assertThat(copier.commit(Timestamp.MAX).value())
                                 .isGreaterThan(written.value());
                         return true;

@@ -12,14 +12,15 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
 import java.util.ArrayList;
@@ -87,10 +88,11 @@ class HandOverTest {
     void anOptimisticCommitGoesOnWhenTheHolderRollsBack() {
         withHolder((world, gateway, holder) -> {
             Promise<Object> commit =
-                    gateway.begin(AUTOCOMMIT, each -> each.put(ROW, key("1"))).startCommit();
+                    gateway.begin(AUTOCOMMIT, each -> each.statement().put(ROW, key("1")))
+                            .startCommit();
             world.sleep(300);
 
-            holder.start(OldTransaction::rollback);
+            holder.start(Transaction::rollback);
 
             assertThat(commit.await(world.world.env(), 25 * MILLI)).isInstanceOf(Timestamp.class);
         });
@@ -103,11 +105,13 @@ class HandOverTest {
             for (int i = 0; i < 3; i++) {
                 waiters.add(
                         gateway.begin(LOCKING, _ -> {})
-                                .start(each -> assertThat(each.lockNewest(ROW)).isNull()));
+                                .start(each ->
+                                        assertThat(each.statement().lockNewest(ROW, RowLock.UPDATE))
+                                                .isNull()));
             }
             world.sleep(400);
 
-            holder.run(each -> each.delete(ROW));
+            holder.run(each -> each.statement().delete(ROW));
             assertThat(holder.commits()).isTrue();
             world.sleep(10);
 
@@ -133,7 +137,7 @@ class HandOverTest {
                     .filteredOn(RegionRequest.PessimisticLock.class::isInstance)
                     .hasSizeBetween(2, 8);
 
-            holder.run(OldTransaction::rollback);
+            holder.run(Transaction::rollback);
             world.sleep(10);
             assertThat(waiter.peek()).isEqualTo("ok");
         });
@@ -157,7 +161,7 @@ class HandOverTest {
             Promise<Object> seen = gateway.start(() -> readAndLock(waiter.transaction()));
             world.sleep(50);
 
-            holder.run(each -> each.put(ROW, key("1")));
+            holder.run(each -> each.statement().put(ROW, key("1")));
             assertThat(holder.commits()).isTrue();
 
             assertThat(seen.await()).isEqualTo(1);
@@ -182,7 +186,7 @@ class HandOverTest {
         Promise<Object> survivor = older.start(lock(key("m0")));
         assertThat(younger.run(lock(ROW))).isEqualTo("40P01");
         long millis = (world.world.env().clock().nanos() - began) / MILLI;
-        younger.start(OldTransaction::rollback);
+        younger.start(Transaction::rollback);
         assertThat(survivor.await()).isEqualTo("ok");
         older.commit();
         return millis;
@@ -202,8 +206,9 @@ class HandOverTest {
         }
     }
 
-    private static Consumer<OldTransaction> lock(ByteSlice key) {
-        return transaction -> transaction.lock(List.of(key), WaitPolicy.WAIT);
+    private static Consumer<Transaction> lock(ByteSlice key) {
+        return transaction ->
+                transaction.statement().lock(List.of(key), RowLock.UPDATE, WaitPolicy.WAIT);
     }
 
     /// @param turns gets a session's number with each of its commits
@@ -226,10 +231,10 @@ class HandOverTest {
         return sessions;
     }
 
-    private static boolean increments(OldTransaction transaction) {
+    private static boolean increments(Transaction transaction) {
         try {
             transaction.beginStatement();
-            transaction.put(ROW, key("" + (readAndLock(transaction) + 1)));
+            transaction.statement().put(ROW, key("" + (readAndLock(transaction) + 1)));
             transaction.commit(Timestamp.MAX);
             return true;
         } catch (QuorateException error) {
@@ -240,11 +245,11 @@ class HandOverTest {
     }
 
     /// As `SELECT … FOR UPDATE`: the value is the snapshot's, so a lock on a newer one has to restart the statement.
-    private static int readAndLock(OldTransaction transaction) {
+    private static int readAndLock(Transaction transaction) {
         while (true) {
-            ByteSlice seen = transaction.get(ROW);
+            ByteSlice seen = transaction.statement().get(ROW);
             try {
-                transaction.lock(List.of(ROW), WaitPolicy.WAIT);
+                transaction.statement().lock(List.of(ROW), RowLock.UPDATE, WaitPolicy.WAIT);
                 return Integer.parseInt(seen.toUtf8());
             } catch (QuorateException error) {
                 if (error.code() != ErrorCode.NEWER_ROW) {

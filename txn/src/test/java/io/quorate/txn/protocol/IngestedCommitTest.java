@@ -18,7 +18,6 @@ import io.quorate.region.testing.RegionCluster;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
@@ -55,7 +54,9 @@ class IngestedCommitTest {
                 assertThat(Session.text(insert(gateway, AUTOCOMMIT, 0).commit()))
                         .isEqualTo("23505");
                 Session update =
-                        gateway.begin(AUTOCOMMIT, t -> keys(0).forEach(key -> t.put(key, key)));
+                        gateway.begin(
+                                AUTOCOMMIT,
+                                t -> keys(0).forEach(key -> t.statement().put(key, key)));
                 assertThat(update.commits()).isTrue();
                 world.sleep(200);
                 assertThat(world.stores.counted(FILES)).isEqualTo(5);
@@ -91,7 +92,9 @@ class IngestedCommitTest {
                                 AUTOCOMMIT,
                                 transaction -> {
                                     for (int row = 100_000; row < 133_000; row++) {
-                                        transaction.insert(key("b" + row), key("v"), DUPLICATE);
+                                        transaction
+                                                .statement()
+                                                .insert(key("b" + row), key("v"), DUPLICATE);
                                     }
                                 });
                 assertThat(load.commits()).isTrue();
@@ -125,7 +128,7 @@ class IngestedCommitTest {
                                 AUTOCOMMIT,
                                 transaction -> {
                                     for (int row = 1_000; row < 2_000; row++) {
-                                        transaction.put(key("b" + row), wide);
+                                        transaction.statement().put(key("b" + row), wide);
                                     }
                                 });
                 assertThat(update.commits()).isTrue();
@@ -148,7 +151,9 @@ class IngestedCommitTest {
                 Promise<Object> waiter =
                         world.gateway()
                                 .begin(SNAPSHOT, _ -> {})
-                                .start(t -> t.insert(keys(0).getFirst(), key("v"), DUPLICATE));
+                                .start(t ->
+                                        t.statement()
+                                                .insert(keys(0).getFirst(), key("v"), DUPLICATE));
                 world.sleep(700);
                 assertThat(waiter.isDone()).isFalse();
 
@@ -252,12 +257,13 @@ class IngestedCommitTest {
                                             t ->
                                                     keys(0).forEach(
                                                                     deletes
-                                                                            ? t::delete
+                                                                            ? t.statement()::delete
                                                                             : key ->
-                                                                                    t.put(
-                                                                                            key,
-                                                                                            valueOf(
-                                                                                                    key))))
+                                                                                    t.statement()
+                                                                                            .put(
+                                                                                                    key,
+                                                                                                    valueOf(
+                                                                                                            key))))
                                     .startCommit();
                     if (round % 2 == 1) {
                         NodeId victim = RegionCluster.NODES.get(random.nextInt(3));
@@ -297,7 +303,11 @@ class IngestedCommitTest {
 
     private static Session insert(Gateway gateway, TransactionOptions options, int table) {
         return gateway.begin(
-                options, t -> keys(table).forEach(key -> t.insert(key, valueOf(key), DUPLICATE)));
+                options,
+                t ->
+                        keys(table)
+                                .forEach(
+                                        key -> t.statement().insert(key, valueOf(key), DUPLICATE)));
     }
 
     /// By scans and by keys, in one snapshot.
@@ -309,16 +319,21 @@ class IngestedCommitTest {
                         transaction -> {
                             scan(transaction, "b" + table, scanned);
                             scan(transaction, "n" + table, scanned);
-                            assertThat(List.copyOf(transaction.getAll(keys(table)).keySet()))
+                            assertThat(
+                                            List.copyOf(
+                                                    transaction
+                                                            .statement()
+                                                            .get(keys(table))
+                                                            .keySet()))
                                     .isEqualTo(scanned);
                         });
         session.commit();
         return scanned.size();
     }
 
-    private static void scan(OldTransaction transaction, String prefix, List<ByteSlice> found) {
+    private static void scan(Transaction transaction, String prefix, List<ByteSlice> found) {
         try (Transaction.RowCursor rows =
-                transaction.scan(KeyRange.prefix(key(prefix)), false, 0)) {
+                transaction.statement().scan(KeyRange.prefix(key(prefix)), false, 0)) {
             for (var row = rows.next(); row != null; row = rows.next()) {
                 assertThat(row.value()).isEqualTo(valueOf(row.key()));
                 found.add(row.key());

@@ -90,7 +90,7 @@ class LargeCommitTest {
                 gateway.begin(
                         ProtocolWorld.SNAPSHOT,
                         transaction ->
-                                assertThat(transaction.getAll(keys).keySet())
+                                assertThat(transaction.statement().get(keys).keySet())
                                         .containsExactly(key("t0"), key("a0"), key("m0")));
                 assertThat(asked)
                         .containsExactlyInAnyOrder(key("a0"), key("b"), key("m0"), key("t0"));
@@ -126,13 +126,15 @@ class LargeCommitTest {
                                                 AUTOCOMMIT,
                                                 transaction ->
                                                         keys.forEach(key ->
-                                                                transaction.put(key, key(value))))
+                                                                transaction
+                                                                        .statement()
+                                                                        .put(key, key(value))))
                                         .commits())
                         .isTrue();
                 world.observer.begin(
                         AUTOCOMMIT,
                         transaction ->
-                                assertThat(transaction.getAll(keys).values())
+                                assertThat(transaction.statement().get(keys).values())
                                         .hasSize(keys.size())
                                         .containsOnly(key(value)));
             });

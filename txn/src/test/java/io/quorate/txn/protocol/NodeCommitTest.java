@@ -17,14 +17,15 @@ import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.RegionId;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimRandom;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.RegionCalls;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.protocol.OneLeader.Written;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ class NodeCommitTest {
 
     private static void countCommit(
             OneLeader cluster, int regions, String row, int loops, boolean isRemote) {
-        OldTransaction transaction = cluster.writing(regions, row, "1");
+        Transaction transaction = cluster.writing(regions, row, "1");
         cluster.calls.clear();
         cluster.writes.clear();
         long fsyncs = cluster.metric(LEADER, FSYNCS);
@@ -115,14 +116,14 @@ class NodeCommitTest {
     void validationsAndRollbacksTakeOneCallToo() {
         try (OneLeader cluster = new OneLeader(3, 2, 2, true)) {
             cluster.run(() -> {
-                OldTransaction valid = readingAndWriting(cluster, "first");
+                Transaction valid = readingAndWriting(cluster, "first");
                 cluster.calls.clear();
                 valid.commit(Timestamp.MAX);
                 cluster.sleep(15);
                 // Prewrites, validation, the primary's commit, the other commits.
                 assertThat(cluster.calls).containsExactly(BATCH, BATCH, SINGLE, BATCH);
 
-                OldTransaction stale = readingAndWriting(cluster, "second");
+                Transaction stale = readingAndWriting(cluster, "second");
                 cluster.put(1, "warm", "changed");
                 cluster.calls.clear();
                 assertThatThrownBy(() -> stale.commit(Timestamp.MAX))
@@ -134,13 +135,13 @@ class NodeCommitTest {
         }
     }
 
-    private static OldTransaction readingAndWriting(OneLeader cluster, String row) {
+    private static Transaction readingAndWriting(OneLeader cluster, String row) {
         return cluster.begin(
                 ProtocolWorld.SERIALIZABLE,
                 transaction -> {
                     for (int region = 0; region < REGIONS; region++) {
-                        transaction.get(key(region, "warm"));
-                        transaction.put(key(region, row), ByteSlice.utf8("1"));
+                        transaction.statement().get(key(region, "warm"));
+                        transaction.statement().put(key(region, row), ByteSlice.utf8("1"));
                     }
                 });
     }
@@ -152,7 +153,7 @@ class NodeCommitTest {
                     cluster.stores.node(LEADER).env(),
                     () -> cluster.moveLeader(cluster.stores.node(LEADER).router(), 3, FOLLOWER));
             cluster.run(() -> {
-                OldTransaction transaction = cluster.writing(REGIONS, "row", "1");
+                Transaction transaction = cluster.writing(REGIONS, "row", "1");
                 cluster.calls.clear();
                 transaction.commit(Timestamp.MAX);
                 cluster.sleep(15);
@@ -166,11 +167,16 @@ class NodeCommitTest {
     void aRegionThatWaitsForALockDelaysNoOther() {
         try (OneLeader cluster = new OneLeader(5, 2, 2, true)) {
             cluster.run(() -> {
-                OldTransaction holder =
+                Transaction holder =
                         cluster.begin(
                                 ProtocolWorld.SNAPSHOT,
                                 transaction ->
-                                        transaction.lock(List.of(key(4, "warm")), WaitPolicy.WAIT));
+                                        transaction
+                                                .statement()
+                                                .lock(
+                                                        List.of(key(4, "warm")),
+                                                        RowLock.UPDATE,
+                                                        WaitPolicy.WAIT));
                 long proposals = cluster.metric(LEADER, PROPOSALS);
                 Promise<Boolean> committed =
                         start(cluster, () -> cluster.put(REGIONS, "warm", "1"));
@@ -216,10 +222,13 @@ class NodeCommitTest {
             cluster.run(() -> {
                 List<ByteSlice> keys =
                         IntStream.range(0, regions - 1).mapToObj(at -> key(at, "warm")).toList();
-                OldTransaction holder =
+                Transaction holder =
                         cluster.begin(
                                 ProtocolWorld.SNAPSHOT,
-                                transaction -> transaction.lock(keys, WaitPolicy.WAIT));
+                                transaction ->
+                                        transaction
+                                                .statement()
+                                                .lock(keys, RowLock.UPDATE, WaitPolicy.WAIT));
                 Promise<Boolean> committed =
                         start(cluster, () -> cluster.put(regions, "warm", "1"));
                 cluster.env.tasks().sleepNanos(RegionCalls.TIMEOUT_NANOS * 11 / 10);

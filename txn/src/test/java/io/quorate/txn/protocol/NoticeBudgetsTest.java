@@ -13,7 +13,7 @@ import io.quorate.region.api.VersionQuery;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,8 +55,7 @@ class NoticeBudgetsTest {
         try (OneLeader cluster = cluster(hasNotices, false)) {
             cluster.delayReplication(ROUND);
             cluster.run(() -> {
-                OldTransaction holder =
-                        cluster.locking(List.of(key(0, "warm"), key(1, "warm")), "1");
+                Transaction holder = cluster.locking(List.of(key(0, "warm"), key(1, "warm")), "1");
                 Promise<String> waiter = cluster.start(() -> cluster.lockNewest(key(1, "warm")));
                 cluster.sleep(1);
                 long began = cluster.world.nowNanos();

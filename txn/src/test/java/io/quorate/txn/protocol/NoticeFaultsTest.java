@@ -21,7 +21,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.format.LockRecord;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -72,7 +72,7 @@ class NoticeFaultsTest {
 
     @Test
     void afterAFailoverAPrewriteResolvesItsPredecessorsLock() {
-        OldTransaction successor = lockAfterACommitAndLoseTheLeader();
+        Transaction successor = lockAfterACommitAndLoseTheLeader();
 
         cluster.run(() -> {
             successor.commit(Timestamp.MAX);
@@ -82,7 +82,7 @@ class NoticeFaultsTest {
 
     @Test
     void aLostLockThatAnotherTransactionUsedStillFailsTheCommit() {
-        OldTransaction successor = lockAfterACommitAndLoseTheLeader();
+        Transaction successor = lockAfterACommitAndLoseTheLeader();
 
         cluster.run(() -> {
             cluster.world.network().loseMessages(message -> message instanceof CommitNotice);
@@ -151,7 +151,7 @@ class NoticeFaultsTest {
 
             assertThat(cluster.read("warm")).containsOnly("2");
             cluster.sleep(600);
-            assertThat(cluster.transactions.readAt(between).get(HOT))
+            assertThat(cluster.transactions.readAt(between).statement().get(HOT))
                     .isEqualTo(ByteSlice.utf8(value));
         });
         cluster.stores.awaitSameEverywhere();
@@ -176,10 +176,12 @@ class NoticeFaultsTest {
         List<ByteSlice> keys = List.of(key(0, "left"), key(0, "right"), HOT);
         cluster.delayReplication(Duration.ofMillis(40));
         cluster.run(() -> {
-            OldTransaction first =
+            Transaction first =
                     cluster.begin(
                             ProtocolWorld.AUTOCOMMIT,
-                            each -> keys.forEach(key -> each.put(key, ByteSlice.utf8("1"))));
+                            each ->
+                                    keys.forEach(
+                                            key -> each.statement().put(key, ByteSlice.utf8("1"))));
             cluster.start(() -> {
                 cluster.sleep(30);
                 cluster.split(key(0, "m"));
@@ -256,8 +258,8 @@ class NoticeFaultsTest {
         return commit;
     }
 
-    private OldTransaction lockAfterACommitAndLoseTheLeader() {
-        OldTransaction successor =
+    private Transaction lockAfterACommitAndLoseTheLeader() {
+        Transaction successor =
                 cluster.world.call(
                         cluster.env,
                         () -> {

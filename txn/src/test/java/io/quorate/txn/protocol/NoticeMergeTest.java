@@ -11,8 +11,8 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TxnFaults;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,13 +68,13 @@ class NoticeMergeTest {
     }
 
     private static void increment(Transactions transactions, int count) {
-        OldTransaction transaction = transactions.begin(ProtocolWorld.AUTOCOMMIT);
+        Transaction transaction = transactions.begin(ProtocolWorld.AUTOCOMMIT);
         transaction.beginStatement();
         for (ByteSlice key : KEYS) {
-            assertThat(transaction.get(key)).isEqualTo(key(String.valueOf(count)));
-            transaction.put(key, key(String.valueOf(count + 1)));
+            assertThat(transaction.statement().get(key)).isEqualTo(key(String.valueOf(count)));
+            transaction.statement().put(key, key(String.valueOf(count + 1)));
         }
-        transaction.endStatement();
+        transaction.statement().checkWrites();
         transaction.commit(Timestamp.MAX);
     }
 }

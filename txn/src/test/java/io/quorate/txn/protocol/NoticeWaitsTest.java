@@ -7,12 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ class NoticeWaitsTest {
                 clients.add(
                         cluster.start(() -> {
                             for (int i = 0; i < 10; i++) {
-                                OldTransaction transaction = incrementing(own);
+                                Transaction transaction = incrementing(own);
                                 cluster.sleep(holdMillis);
                                 transaction.commit(Timestamp.MAX);
                             }
@@ -68,7 +69,11 @@ class NoticeWaitsTest {
             for (int region = 0; region < REGIONS; region++) {
                 ByteSlice row = key(region, "warm");
                 long beganNanos = cluster.world.nowNanos();
-                assertThat(cluster.transactions.readAt(cluster.stores.oracle().next()).get(row))
+                assertThat(
+                                cluster.transactions
+                                        .readAt(cluster.stores.oracle().next())
+                                        .statement()
+                                        .get(row))
                         .isEqualTo(ByteSlice.utf8("1"));
                 times.add(Duration.ofNanos(cluster.world.nowNanos() - beganNanos));
             }
@@ -100,14 +105,17 @@ class NoticeWaitsTest {
     }
 
     /// A transaction that has added one to the hot row, and copied it to another key.
-    private OldTransaction incrementing(ByteSlice copy) {
+    private Transaction incrementing(ByteSlice copy) {
         return cluster.begin(
                 READ_COMMITTED,
                 transaction -> {
-                    String before = Objects.requireNonNull(transaction.lockNewest(HOT)).toUtf8();
+                    String before =
+                            Objects.requireNonNull(
+                                            transaction.statement().lockNewest(HOT, RowLock.UPDATE))
+                                    .toUtf8();
                     ByteSlice after = ByteSlice.utf8("" + (Integer.parseInt(before) + 1));
-                    transaction.put(HOT, after);
-                    transaction.put(copy, after);
+                    transaction.statement().put(HOT, after);
+                    transaction.statement().put(copy, after);
                 });
     }
 }

@@ -16,6 +16,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.testing.RegionCluster;
@@ -24,10 +25,10 @@ import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.Transactions;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -113,32 +114,32 @@ final class OneLeader implements AutoCloseable {
         env.tasks().sleepNanos(millis * MILLI);
     }
 
-    OldTransaction begin(TransactionOptions options, Consumer<OldTransaction> statement) {
-        OldTransaction transaction = transactions.begin(options);
+    Transaction begin(TransactionOptions options, Consumer<Transaction> statement) {
+        Transaction transaction = transactions.begin(options);
         transaction.beginStatement();
         statement.accept(transaction);
-        transaction.endStatement();
+        transaction.statement().checkWrites();
         return transaction;
     }
 
     /// A transaction that has written a row in each of the first regions, and holds no lock.
-    OldTransaction writing(int regions, String row, String value) {
+    Transaction writing(int regions, String row, String value) {
         return begin(
                 ProtocolWorld.AUTOCOMMIT,
                 transaction -> {
                     for (int region = 0; region < regions; region++) {
-                        transaction.put(key(region, row), ByteSlice.utf8(value));
+                        transaction.statement().put(key(region, row), ByteSlice.utf8(value));
                     }
                 });
     }
 
     /// A transaction that has locked and written these rows.
-    OldTransaction locking(List<ByteSlice> keys, String value) {
+    Transaction locking(List<ByteSlice> keys, String value) {
         return begin(
                 ProtocolWorld.SNAPSHOT,
                 transaction -> {
-                    transaction.lock(keys, WaitPolicy.WAIT);
-                    keys.forEach(key -> transaction.put(key, ByteSlice.utf8(value)));
+                    transaction.statement().lock(keys, RowLock.UPDATE, WaitPolicy.WAIT);
+                    keys.forEach(key -> transaction.statement().put(key, ByteSlice.utf8(value)));
                 });
     }
 
@@ -211,7 +212,7 @@ final class OneLeader implements AutoCloseable {
                         ProtocolWorld.SNAPSHOT,
                         transaction -> {
                             for (int region = 0; region < REGIONS; region++) {
-                                ByteSlice value = transaction.get(key(region, row));
+                                ByteSlice value = transaction.statement().get(key(region, row));
                                 values.add(value == null ? "-" : value.toUtf8());
                             }
                         })

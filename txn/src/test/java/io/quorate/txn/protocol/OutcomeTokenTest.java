@@ -52,6 +52,8 @@ class OutcomeTokenTest {
     /// The outcome, or the error.
     private static Object outcome(ProtocolWorld world, long start, String primary) {
         String token = HexFormat.of().toHexDigits(start) + key(primary);
-        return world.observer.start(() -> world.observer.transactions.outcome(token)).await();
+        return world.observer
+                .start(() -> world.observer.transactions.outcome(token, _ -> false))
+                .await();
     }
 }

@@ -28,9 +28,9 @@ import io.quorate.region.api.TxnStatus;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
 import java.util.ArrayList;
@@ -118,11 +118,13 @@ class ProtocolRulesTest {
                                     .begin(
                                             SERIALIZABLE,
                                             transaction -> {
-                                                transaction.getAll(
-                                                        keys.stream()
-                                                                .map(ProtocolWorld::key)
-                                                                .toList());
-                                                transaction.put(key("a0"), key("1"));
+                                                transaction
+                                                        .statement()
+                                                        .get(
+                                                                keys.stream()
+                                                                        .map(ProtocolWorld::key)
+                                                                        .toList());
+                                                transaction.statement().put(key("a0"), key("1"));
                                             });
                     return world.observer
                                     .begin(SERIALIZABLE, readAndWrite("a0", keys.get(5)))
@@ -229,7 +231,9 @@ class ProtocolRulesTest {
                                             options,
                                             lockAndRelease("a0")
                                                     .andThen(transaction ->
-                                                            transaction.put(key("m0"), key("1"))));
+                                                            transaction
+                                                                    .statement()
+                                                                    .put(key("m0"), key("1"))));
                     return world.observer.begin(options, readAndWrite("m0", "a0")).commits()
                             && other.commits();
                 });
@@ -247,7 +251,7 @@ class ProtocolRulesTest {
                                             transaction -> {
                                                 readAndWrite("a0", "m0").accept(transaction);
                                                 int savepoint = transaction.savepoint();
-                                                transaction.put(key("a0"), key("1"));
+                                                transaction.statement().put(key("a0"), key("1"));
                                                 transaction.rollbackTo(savepoint);
                                             });
                     return world.observer.begin(SERIALIZABLE, readAndWrite("m0", "a0")).commits()
@@ -322,7 +326,9 @@ class ProtocolRulesTest {
                     collectAll(world);
                     Session stale =
                             tapped(world, breach)
-                                    .begin(SNAPSHOT, transaction -> transaction.get(key("m0")));
+                                    .begin(
+                                            SNAPSHOT,
+                                            transaction -> transaction.statement().get(key("m0")));
                     safePoint[0] = deleteAndCollect(world, "m0");
                     String outcome = stale.run(lock("m0", RowLock.UPDATE));
                     assertThat(outcome).isIn("ok", "40001");
@@ -348,11 +354,13 @@ class ProtocolRulesTest {
                                     .begin(
                                             SNAPSHOT,
                                             transaction -> {
-                                                transaction.lock(
-                                                        List.of(key("a0")),
-                                                        RowLock.SHARE,
-                                                        WaitPolicy.WAIT);
-                                                transaction.put(key("m0"), key("1"));
+                                                transaction
+                                                        .statement()
+                                                        .lock(
+                                                                List.of(key("a0")),
+                                                                RowLock.SHARE,
+                                                                WaitPolicy.WAIT);
+                                                transaction.statement().put(key("m0"), key("1"));
                                             });
                     world.stores.losePower(world.stores.leaderOf(key("a0")));
                     world.observer.put("a0", "2");
@@ -395,7 +403,9 @@ class ProtocolRulesTest {
                             tapped(world, breach).begin(readCommitted, lock("a0", RowLock.UPDATE));
                     world.stores.losePower(world.stores.leaderOf(key("a0")));
                     world.observer.put("a0", "2");
-                    String outcome = holder.run(each -> each.lockNewest(key("a0"), RowLock.UPDATE));
+                    String outcome =
+                            holder.run(
+                                    each -> each.statement().lockNewest(key("a0"), RowLock.UPDATE));
                     assertThat(outcome).isIn("ok", "40001");
                     return outcome.equals("ok");
                 });
@@ -444,7 +454,8 @@ class ProtocolRulesTest {
                     Session writer = tapped(world, breach).begin(SNAPSHOT, write("a0", second));
                     Session reader =
                             world.observer.begin(
-                                    SNAPSHOT, transaction -> transaction.get(key("m0")));
+                                    SNAPSHOT,
+                                    transaction -> transaction.statement().get(key("m0")));
                     return writer.commits() && reader.get("a0").equals("1");
                 });
     }
@@ -555,7 +566,9 @@ class ProtocolRulesTest {
     private static Timestamp deleteAndCollect(ProtocolWorld world, String key) {
         assertThat(
                         world.observer
-                                .begin(AUTOCOMMIT, transaction -> transaction.delete(key(key)))
+                                .begin(
+                                        AUTOCOMMIT,
+                                        transaction -> transaction.statement().delete(key(key)))
                                 .commits())
                 .isTrue();
         Timestamp safePoint = world.stores.oracle().next();
@@ -575,23 +588,31 @@ class ProtocolRulesTest {
         }
     }
 
-    private static Consumer<OldTransaction> lock(String key, RowLock mode) {
-        return transaction -> transaction.lock(List.of(key(key)), mode, WaitPolicy.WAIT);
+    private static Consumer<Transaction> lock(String key, RowLock mode) {
+        return transaction ->
+                transaction.statement().lock(List.of(key(key)), mode, WaitPolicy.WAIT);
     }
 
-    private static Consumer<OldTransaction> lockAndRelease(String key) {
+    private static Consumer<Transaction> lockAndRelease(String key) {
         return transaction -> {
             int savepoint = transaction.savepoint();
-            transaction.lock(List.of(key(key)), RowLock.UPDATE, WaitPolicy.WAIT);
+            transaction.statement().lock(List.of(key(key)), RowLock.UPDATE, WaitPolicy.WAIT);
             transaction.rollbackTo(savepoint);
         };
     }
 
-    private static Consumer<OldTransaction> countAndInsert(String inserted) {
+    private static Consumer<Transaction> countAndInsert(String inserted) {
         return transaction -> {
-            assertThat(transaction.scanEach(List.of(KeyRange.prefix(key("a"))), 10).getFirst())
+            assertThat(
+                            transaction
+                                    .statement()
+                                    .scan(
+                                            List.of(KeyRange.prefix(key("a"))),
+                                            10,
+                                            Transaction.SCAN_EACH_BYTES_MAX)
+                                    .getFirst())
                     .hasSize(1);
-            transaction.put(key(inserted), key("1"));
+            transaction.statement().put(key(inserted), key("1"));
         };
     }
 

@@ -36,11 +36,11 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WriteMemory;
 import io.quorate.txn.call.RegionCalls;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -328,7 +328,7 @@ final class ProtocolWorld implements AutoCloseable {
         }
 
         /// Begins a transaction and runs its first statement.
-        Session begin(TransactionOptions options, Consumer<OldTransaction> statement) {
+        Session begin(TransactionOptions options, Consumer<Transaction> statement) {
             Session session = new Session(this, transactions.begin(options));
             assertThat(session.run(statement)).isEqualTo("ok");
             return session;
@@ -346,7 +346,7 @@ final class ProtocolWorld implements AutoCloseable {
                             AUTOCOMMIT,
                             transaction -> {
                                 for (int i = 0; i < pairs.length; i += 2) {
-                                    transaction.put(key(pairs[i]), key(pairs[i + 1]));
+                                    transaction.statement().put(key(pairs[i]), key(pairs[i + 1]));
                                 }
                             });
             assertThat(session.commit()).isInstanceOf(Timestamp.class);
@@ -431,25 +431,25 @@ final class ProtocolWorld implements AutoCloseable {
     }
 
     /// A transaction that is driven from outside its node.
-    record Session(Gateway gateway, OldTransaction transaction) {
-        Promise<Object> start(Consumer<OldTransaction> statement) {
+    record Session(Gateway gateway, Transaction transaction) {
+        Promise<Object> start(Consumer<Transaction> statement) {
             return gateway.start(() -> {
                 transaction.beginStatement();
                 statement.accept(transaction);
-                transaction.endStatement();
+                transaction.statement().checkWrites();
                 return "ok";
             });
         }
 
         /// "ok", or the SQLSTATE.
-        String run(Consumer<OldTransaction> statement) {
+        String run(Consumer<Transaction> statement) {
             return text(start(statement).await());
         }
 
         /// "-" where there is no value.
         String get(String key) {
             return gateway.call(() -> {
-                ByteSlice value = transaction.get(key(key));
+                ByteSlice value = transaction.statement().get(key(key));
                 return value == null ? "-" : value.toUtf8();
             });
         }

@@ -209,7 +209,7 @@ class RegionRulesTest {
                     world.sleep(CLOSING_MILLIS);
                     Session reader = world.followerOf("m0").beginStale();
                     return reader.get("m0").equals("0")
-                            && reader.transaction().readTimestamp().isAfter(commit);
+                            && reader.transaction().statement().readTimestamp().isAfter(commit);
                 });
     }
 

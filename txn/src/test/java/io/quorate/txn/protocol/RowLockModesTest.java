@@ -11,9 +11,9 @@ import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowLock;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
 import java.util.Arrays;
@@ -98,7 +98,9 @@ class RowLockModesTest {
         world.run(() -> {
             world.awaitLocksInMemory();
             Session child = one.begin(SNAPSHOT, lock("a0", RowLock.KEY_SHARE).andThen(put("m1")));
-            Session deleter = other.begin(AUTOCOMMIT, transaction -> transaction.delete(key("a0")));
+            Session deleter =
+                    other.begin(
+                            AUTOCOMMIT, transaction -> transaction.statement().delete(key("a0")));
             world.stores.losePower(world.stores.leaderOf(key("a0")));
             assertThat((childFirst ? child : deleter).commits()).isTrue();
             assertThat((childFirst ? deleter : child).commit())
@@ -116,8 +118,12 @@ class RowLockModesTest {
             Promise<Object> waiter =
                     other.begin(SNAPSHOT, _ -> {})
                             .start(transaction ->
-                                    transaction.lock(
-                                            List.of(key("a0")), RowLock.SHARE, WaitPolicy.WAIT));
+                                    transaction
+                                            .statement()
+                                            .lock(
+                                                    List.of(key("a0")),
+                                                    RowLock.SHARE,
+                                                    WaitPolicy.WAIT));
             world.sleep(1_000);
             assertThat(waiter.isDone()).isFalse();
             holder.run(transaction -> transaction.rollbackTo(savepoint));
@@ -154,9 +160,11 @@ class RowLockModesTest {
             one.begin(SNAPSHOT, lock("a0", RowLock.SHARE));
             Session older = one.begin(SNAPSHOT, lock("a0", RowLock.SHARE));
             Session younger = other.begin(SNAPSHOT, lock("a0", RowLock.SHARE));
-            Consumer<OldTransaction> upgrade =
+            Consumer<Transaction> upgrade =
                     transaction ->
-                            transaction.lock(List.of(key("a0")), RowLock.UPDATE, WaitPolicy.WAIT);
+                            transaction
+                                    .statement()
+                                    .lock(List.of(key("a0")), RowLock.UPDATE, WaitPolicy.WAIT);
             Promise<Object> waiting = older.start(upgrade);
             Promise<Object> victim = younger.start(upgrade);
             world.sleep(1_500);
@@ -166,7 +174,7 @@ class RowLockModesTest {
     }
 
     /// Whether a statement gets its locks at once.
-    private boolean tries(Consumer<OldTransaction> statement) {
+    private boolean tries(Consumer<Transaction> statement) {
         Session session = other.begin(SNAPSHOT, _ -> {});
         String result = session.run(statement);
         assertThat(result).isIn("ok", "55P03");
@@ -183,11 +191,12 @@ class RowLockModesTest {
                 .toList();
     }
 
-    private static Consumer<OldTransaction> lock(String key, RowLock mode) {
-        return transaction -> transaction.lock(List.of(key(key)), mode, WaitPolicy.NOWAIT);
+    private static Consumer<Transaction> lock(String key, RowLock mode) {
+        return transaction ->
+                transaction.statement().lock(List.of(key(key)), mode, WaitPolicy.NOWAIT);
     }
 
-    private static Consumer<OldTransaction> put(String key) {
-        return transaction -> transaction.put(key(key), key("1"));
+    private static Consumer<Transaction> put(String key) {
+        return transaction -> transaction.statement().put(key(key), key("1"));
     }
 }

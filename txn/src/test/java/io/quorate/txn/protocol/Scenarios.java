@@ -3,7 +3,7 @@ package io.quorate.txn.protocol;
 import static io.quorate.txn.protocol.ProtocolWorld.key;
 
 import io.quorate.region.api.RegionFaults.Rule;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,15 +23,16 @@ final class Scenarios {
         }
     }
 
-    static Consumer<OldTransaction> readAndWrite(String read, String written) {
+    static Consumer<Transaction> readAndWrite(String read, String written) {
         return transaction -> {
-            transaction.get(key(read));
-            transaction.put(key(written), key("1"));
+            transaction.statement().get(key(read));
+            transaction.statement().put(key(written), key("1"));
         };
     }
 
-    static Consumer<OldTransaction> write(String first, String second) {
+    static Consumer<Transaction> write(String first, String second) {
         return transaction ->
-                List.of(first, second).forEach(each -> transaction.put(key(each), key("1")));
+                List.of(first, second)
+                        .forEach(each -> transaction.statement().put(key(each), key("1")));
     }
 }

@@ -7,11 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
 import java.util.List;
@@ -62,7 +63,8 @@ class SlowHandOverTest {
                         false,
                         false,
                         timeoutMillis);
-        Consumer<OldTransaction> lockOther = each -> each.lock(List.of(key("m0")), WaitPolicy.WAIT);
+        Consumer<Transaction> lockOther =
+                each -> each.statement().lock(List.of(key("m0")), RowLock.UPDATE, WaitPolicy.WAIT);
         Gateway slow = world.slowGateway(SLACK_MILLIS * MILLI);
         world.run(() -> {
             Session survivor = slow.begin(SNAPSHOT, lock(WaitPolicy.WAIT));
@@ -77,8 +79,9 @@ class SlowHandOverTest {
         });
     }
 
-    private static Consumer<OldTransaction> lock(WaitPolicy policy) {
-        return transaction -> transaction.lock(List.of(key("a0")), policy);
+    private static Consumer<Transaction> lock(WaitPolicy policy) {
+        return transaction ->
+                transaction.statement().lock(List.of(key("a0")), RowLock.UPDATE, policy);
     }
 
     private static Tap beforeLock(Runnable action) {

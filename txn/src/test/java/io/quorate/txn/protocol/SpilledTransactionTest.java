@@ -8,9 +8,9 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.region.api.RowLock;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.api.WriteMemory;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
 import java.io.IOException;
@@ -40,12 +40,17 @@ class SpilledTransactionTest {
                     gateway.begin(
                             SNAPSHOT,
                             transaction -> {
-                                transaction.lock(
-                                        List.of(key("m0")), RowLock.KEY_SHARE, WaitPolicy.WAIT);
+                                transaction
+                                        .statement()
+                                        .lock(
+                                                List.of(key("m0")),
+                                                RowLock.KEY_SHARE,
+                                                WaitPolicy.WAIT);
                                 insert(transaction, 0, ROWS);
                             });
             int savepoint = session.transaction().savepoint();
-            session.run(transaction -> transaction.put(key(name(ROWS - 1)), key(value(0))));
+            session.run(
+                    transaction -> transaction.statement().put(key(name(ROWS - 1)), key(value(0))));
             session.run(transaction -> transaction.rollbackTo(savepoint));
             assertThat(files()).hasSize(1);
             assertThat(session.get(name(ROWS - 1))).isEqualTo(value(ROWS - 1));
@@ -95,12 +100,14 @@ class SpilledTransactionTest {
         });
     }
 
-    private static void insert(OldTransaction transaction, int from, int to) {
+    private static void insert(Transaction transaction, int from, int to) {
         for (int row = from; row < to; row++) {
-            transaction.insert(
-                    key(name(row)),
-                    key(value(row)),
-                    (_, _) -> new QuorateException(ErrorCode.UNIQUE_VIOLATION, "exists"));
+            transaction
+                    .statement()
+                    .insert(
+                            key(name(row)),
+                            key(value(row)),
+                            (_, _) -> new QuorateException(ErrorCode.UNIQUE_VIOLATION, "exists"));
         }
     }
 

@@ -132,8 +132,7 @@ class StatementHandlesTest {
                 world.observer.call(() -> {
                     world.observer.put("a", "old");
                     Transaction transaction =
-                            Transaction.of(
-                                    world.observer.transactions.begin(TxnWorld.READ_COMMITTED));
+                            world.observer.transactions.begin(TxnWorld.READ_COMMITTED);
                     body.accept(transaction);
                     transaction.rollback();
                     return true;

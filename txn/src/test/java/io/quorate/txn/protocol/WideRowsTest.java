@@ -8,7 +8,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.Transaction.LockedRow;
@@ -38,13 +37,21 @@ class WideRowsTest {
     @Test
     void readsGiveUpPastTheirBudget() {
         overWideRows(transaction -> {
-            assertThat(transaction.tryGetAll(KEYS, 2 * ROW_BYTES)).isNull();
+            assertThat(transaction.statement().get(KEYS, 2 * ROW_BYTES)).isNull();
             assertThat(transaction.keysRead()).isEqualTo(3);
-            assertThat(transaction.tryGetAll(KEYS.subList(0, 2), 2 * ROW_BYTES)).hasSize(2);
+            assertThat(transaction.statement().get(KEYS.subList(0, 2), 2 * ROW_BYTES))
+                    .hasSize(2)
+                    .doesNotContainNull();
 
             long before = transaction.keysRead();
-            assertThat(transaction.scanEach(List.of(KeyRange.prefix(key("k"))), 64))
-                    .containsOnlyNulls();
+            assertThat(
+                            transaction
+                                    .statement()
+                                    .scan(
+                                            List.of(KeyRange.prefix(key("k"))),
+                                            64,
+                                            Transaction.SCAN_EACH_BYTES_MAX))
+                    .isNull();
             assertThat(transaction.keysRead() - before)
                     .as("rows in the region's reply")
                     .isEqualTo(8);
@@ -58,7 +65,8 @@ class WideRowsTest {
             keys.add(key("absent"));
             // The first round takes the locks, and the second finds them held.
             for (int round = 0; round < 2; round++) {
-                List<LockedRow> rows = transaction.lock(keys, RowLock.UPDATE, WaitPolicy.WAIT);
+                List<LockedRow> rows =
+                        transaction.statement().lock(keys, RowLock.UPDATE, WaitPolicy.WAIT);
                 long before = transaction.keysRead();
                 for (int i = 0; i < ROWS; i++) {
                     assertThat(key(value(i)).equals(rows.get(i).value())).as("row %d", i).isTrue();
@@ -78,17 +86,21 @@ class WideRowsTest {
                         SNAPSHOT,
                         transaction -> {
                             IntStream.range(0, 5)
-                                    .forEach(i -> transaction.put(KEYS.get(i), key(value(i))));
+                                    .forEach(i ->
+                                            transaction
+                                                    .statement()
+                                                    .put(KEYS.get(i), key(value(i))));
                             assertThat(scan(transaction, false)).isEqualTo(KEYS.subList(0, 5));
                             assertThat(scan(transaction, true))
                                     .isEqualTo(KEYS.subList(0, 5).reversed());
-                            assertThat(transaction.tryGetAll(KEYS, ROW_BYTES)).isNull();
+                            assertThat(transaction.statement().get(KEYS, ROW_BYTES)).isNull();
                         }));
     }
 
-    private static List<ByteSlice> scan(OldTransaction transaction, boolean reverse) {
+    private static List<ByteSlice> scan(Transaction transaction, boolean reverse) {
         List<ByteSlice> keys = new ArrayList<>();
-        try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(key("k")), reverse, 0)) {
+        try (Transaction.RowCursor rows =
+                transaction.statement().scan(KeyRange.prefix(key("k")), reverse, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 keys.add(row.key());
             }
@@ -96,7 +108,7 @@ class WideRowsTest {
         return keys;
     }
 
-    private void overWideRows(Consumer<OldTransaction> statement) {
+    private void overWideRows(Consumer<Transaction> statement) {
         world.run(() -> {
             IntStream.range(0, ROWS).forEach(i -> gateway.put(name(i), value(i)));
             assertThat(gateway.begin(SNAPSHOT, _ -> {}).run(statement)).isEqualTo("ok");

@@ -9,9 +9,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.AdaptedTransaction;
 import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.model.TxnWorld;
 import java.util.List;
@@ -20,7 +18,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The transaction refuses a write that was computed from an outdated version, however careless its caller is.
 class WriteChecksTest {
@@ -118,12 +115,9 @@ class WriteChecksTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRestartKeepsTheWritesOfThePreviousStatement(boolean isAdapted) {
-        inTransaction(own -> {
-            Transaction transaction =
-                    isAdapted ? new AdaptedTransaction(own) {} : Transaction.of(own);
+    @Test
+    void aRestartKeepsTheWritesOfThePreviousStatement() {
+        inStatement(transaction -> {
             transaction.statement().put(ROW, key("previous"));
             transaction.statement().checkWrites();
             Runnable restart = transaction.restartPoint();
@@ -140,14 +134,10 @@ class WriteChecksTest {
     }
 
     private void inStatement(Consumer<Transaction> body) {
-        inTransaction(transaction -> body.accept(Transaction.of(transaction)));
-    }
-
-    private void inTransaction(Consumer<OldTransaction> body) {
         world.run(() ->
                 world.observer.call(() -> {
                     commit("0");
-                    OldTransaction transaction =
+                    Transaction transaction =
                             world.observer.transactions.begin(TxnWorld.READ_COMMITTED);
                     transaction.beginStatement();
                     body.accept(transaction);

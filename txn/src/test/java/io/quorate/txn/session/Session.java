@@ -9,9 +9,9 @@ import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.Transaction.LockedRow;
 import io.quorate.txn.internal.Transaction.RowCursor;
 import io.quorate.txn.model.TxnWorld;
@@ -31,7 +31,7 @@ final class Session {
     private final TxnWorld cluster;
     private final int node;
     private final Map<String, Integer> savepoints = new TreeMap<>();
-    private @Nullable OldTransaction transaction;
+    private @Nullable Transaction transaction;
 
     Session(TxnWorld cluster, int node) {
         this.cluster = cluster;
@@ -106,7 +106,7 @@ final class Session {
         for (int run = 1; true; run++) {
             try {
                 String result = body.get();
-                active().endStatement();
+                active().statement().checkWrites();
                 return result + (run > 1 ? " (run " + run + ")" : "");
             } catch (QuorateException error) {
                 if (error.code() != ErrorCode.NEWER_ROW || run == RERUNS_MAX) {
@@ -118,32 +118,33 @@ final class Session {
     }
 
     private String select(List<String> keys) {
-        Map<ByteSlice, ByteSlice> rows = active().getAll(keys.stream().map(TxnWorld::key).toList());
+        Map<ByteSlice, ByteSlice> rows =
+                active().statement().get(keys.stream().map(TxnWorld::key).toList());
         List<String> found = new ArrayList<>();
         rows.forEach((key, value) -> found.add(key.toUtf8() + "=" + value.toUtf8()));
         return String.join(" ", found);
     }
 
     private String lockNewest(String key) {
-        ByteSlice row = active().lockNewest(TxnWorld.key(key));
+        ByteSlice row = active().statement().lockNewest(TxnWorld.key(key), RowLock.UPDATE);
         return row == null ? "no row" : key + "=" + row.toUtf8();
     }
 
     /// As an addition, without a look at the row before it is locked.
     private String bump(String key, int amount) {
-        ByteSlice row = active().lockNewest(TxnWorld.key(key));
+        ByteSlice row = active().statement().lockNewest(TxnWorld.key(key), RowLock.UPDATE);
         if (row == null) {
             return "no row";
         }
         String value = Integer.toString(Integer.parseInt(row.toUtf8()) + amount);
-        active().put(TxnWorld.key(key), TxnWorld.key(value));
+        active().statement().put(TxnWorld.key(key), TxnWorld.key(value));
         return key + "=" + value;
     }
 
     private String scan(List<String> bounds, boolean reverse) {
         KeyRange range = new KeyRange(TxnWorld.key(bounds.getFirst()), TxnWorld.key(bounds.get(1)));
         List<String> found = new ArrayList<>();
-        try (RowCursor rows = active().scan(range, reverse, 0)) {
+        try (RowCursor rows = active().statement().scan(range, reverse, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 found.add(row.key().toUtf8() + "=" + row.value().toUtf8());
             }
@@ -153,7 +154,8 @@ final class Session {
 
     private String forUpdate(List<String> keys, WaitPolicy wait) {
         List<LockedRow> rows =
-                active().lock(keys.stream().map(TxnWorld::key).toList(), RowLock.UPDATE, wait);
+                active().statement()
+                        .lock(keys.stream().map(TxnWorld::key).toList(), RowLock.UPDATE, wait);
         List<String> found = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             ByteSlice value = rows.get(i).value();
@@ -168,19 +170,20 @@ final class Session {
 
     private String update(String key, String value) {
         lockOne(key);
-        active().put(TxnWorld.key(key), TxnWorld.key(value));
+        active().statement().put(TxnWorld.key(key), TxnWorld.key(value));
         return "updated";
     }
 
     private String add(String key, int amount) {
         ByteSlice value = lockOne(key);
         int sum = amount + (value == null ? 0 : Integer.parseInt(value.toUtf8()));
-        active().put(TxnWorld.key(key), TxnWorld.key(Integer.toString(sum)));
+        active().statement().put(TxnWorld.key(key), TxnWorld.key(Integer.toString(sum)));
         return key + "=" + sum;
     }
 
     private String insert(String key, String value) {
-        active().insert(
+        active().statement()
+                .insert(
                         TxnWorld.key(key),
                         TxnWorld.key(value),
                         (_, _) -> new QuorateException(ErrorCode.UNIQUE_VIOLATION, key));
@@ -189,16 +192,17 @@ final class Session {
 
     private String delete(String key) {
         boolean there = lockOne(key) != null;
-        active().delete(TxnWorld.key(key));
+        active().statement().delete(TxnWorld.key(key));
         return there ? "deleted" : "deleted nothing";
     }
 
     /// A row that is about to be written.
     private @Nullable ByteSlice lockOne(String key) {
         if (active().isOptimistic()) {
-            return active().get(TxnWorld.key(key));
+            return active().statement().get(TxnWorld.key(key));
         }
-        return active().lock(Arrays.asList(TxnWorld.key(key)), RowLock.UPDATE, WaitPolicy.WAIT)
+        return active().statement()
+                .lock(Arrays.asList(TxnWorld.key(key)), RowLock.UPDATE, WaitPolicy.WAIT)
                 .getFirst()
                 .value();
     }
@@ -217,7 +221,7 @@ final class Session {
         return "";
     }
 
-    private OldTransaction active() {
+    private Transaction active() {
         if (transaction == null) {
             throw new IllegalStateException("begin first");
         }

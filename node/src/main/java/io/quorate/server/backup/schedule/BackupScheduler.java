@@ -6,7 +6,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.NodeTasks;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.Jobs;
-import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.internal.OwnTransactions;
 import io.quorate.txn.internal.StoredRecord;
 import io.quorate.txn.internal.TransactionManager;
@@ -47,12 +46,12 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
     /// Starts at once.
     public BackupScheduler(
             Env env,
-            OldTransactionManager transactions,
+            TransactionManager transactions,
             Jobs jobs,
             NodeTasks tasks,
             BackupSchedule schedule) {
         this.env = env;
-        this.transactions = new OwnTransactions(new TransactionManager(transactions));
+        this.transactions = new OwnTransactions(transactions);
         this.tasks = tasks;
         this.schedule = schedule;
         row = ScheduleState.TABLE.row(schedule.name());

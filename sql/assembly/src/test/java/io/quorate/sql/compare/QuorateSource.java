@@ -23,7 +23,7 @@ public final class QuorateSource implements Answer.Source {
         session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
     }
 
-    /// For a planner that is told of large tables. A [LoneNode] has no regions for stages to read.
+    /// For a planner that is told of large tables. The engine is not started, so it runs no stages.
     public static QuorateSource withoutStages(QuorateSql engine) {
         QuorateSource source = new QuorateSource(engine);
         assertThat(source.ask("SET distributed_queries = off")).isInstanceOf(Answer.Rows.class);

@@ -12,7 +12,6 @@ import io.quorate.sql.internal.recovery.KeyNames;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +42,7 @@ class MoveMarkerKeysTest {
         TableDescriptor table = node.follower().follow().tables().iterator().next();
         Map<ByteSlice, ByteSlice> catalog = new HashMap<>();
         List<ByteSlice> rows = new ArrayList<>();
-        OldTransaction raw = node.store().readAt(node.next());
+        Transaction raw = node.store().readAt(node.next());
         read(raw, KeyNames.CATALOG, row -> catalog.put(row.key(), row.value()));
         read(raw, Keys.ofIndex(table, table.primary()), row -> rows.add(row.key()));
         KeyNames names = new KeyNames(catalog);
@@ -53,8 +52,8 @@ class MoveMarkerKeysTest {
         assertThat(names.rowOf(rows.getFirst().concat(numbers).concat(rows.getLast()))).isNull();
     }
 
-    private static void read(OldTransaction raw, KeyRange range, Consumer<KeyValue> action) {
-        try (Transaction.RowCursor cursor = raw.scan(range, false, 0)) {
+    private static void read(Transaction raw, KeyRange range, Consumer<KeyValue> action) {
+        try (Transaction.RowCursor cursor = raw.statement().scan(range, false, 0)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                 action.accept(row);
             }

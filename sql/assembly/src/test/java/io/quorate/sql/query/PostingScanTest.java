@@ -14,10 +14,12 @@ import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
+import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.TermQueries;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.testing.Tier;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -35,7 +37,7 @@ final class PostingScanTest {
     private static final int TERMS = 16;
 
     private final SimRandom random = new SimRandom(seed());
-    private final WithoutLocks transaction = new WithoutLocks(new MemoryTransaction());
+    private final Transaction transaction = new LoneNode().begin();
     private final NodeMemory memory =
             new NodeMemory(64 << 20, 64 << 20, HeapBudget.ofThisProcess());
     private final TemporaryFiles files = new TemporaryFiles(new SimDisk(random), new Metrics());
@@ -59,7 +61,7 @@ final class PostingScanTest {
                 try (PostingScan scan =
                         new PostingScan(
                                 search,
-                                transaction,
+                                transaction.statement(),
                                 new PostingWorkspace(workspace),
                                 random.nextInt(2))) {
                     for (ByteSlice row = scan.next(); row != null; row = scan.next()) {
@@ -86,7 +88,7 @@ final class PostingScanTest {
                 boolean isClustered = term % 2 == 1 && row * 4 / ROWS == term / 2 % 4;
                 if (random.nextDouble() < (isClustered ? 0.8 : share)) {
                     rows.get(reference).add(prefix(term));
-                    transaction.put(prefix(term).concat(reference), ByteSlice.of(1));
+                    transaction.statement().put(prefix(term).concat(reference), ByteSlice.of(1));
                 }
             }
         }

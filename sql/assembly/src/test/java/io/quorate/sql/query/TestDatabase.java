@@ -37,11 +37,13 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.PlanPrinter;
 import io.quorate.sql.row.LongValueWriter;
+import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.MemoryDisk;
 import io.quorate.sql.system.TestSchemas;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -49,11 +51,11 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// One session over one [MemoryTransaction], answering in text.
+/// One session over one transaction, answering in text.
 final class TestDatabase {
     static final Functions FUNCTIONS = Functions.builtin();
 
-    private final WithoutLocks transaction = new WithoutLocks(new MemoryTransaction());
+    private final Transaction transaction = new LoneNode().begin();
     private final List<TableDescriptor> tables = new ArrayList<>();
     private final Planner planner = new Planner();
     private final TemporaryFiles files = new TemporaryFiles(new MemoryDisk(), new Metrics());
@@ -157,7 +159,7 @@ final class TestDatabase {
     private ExecutionContext context() {
         var idle = new ClusterActivity(List.of(), new LockListing(List.of(), List.of(), null));
         return new ExecutionContext(
-                transaction,
+                transaction.statement(),
                 new Object[0],
                 new TestCalls(),
                 new SystemView.SystemContext(

@@ -68,15 +68,14 @@ class CatalogLimitTest {
                     .putComment(new CommentTarget(CommentTarget.RELATION, table, column), LONG);
         }
         Transaction transaction =
-                Transaction.of(
-                        node.store()
-                                .begin(
-                                        new TransactionOptions(
-                                                Isolation.READ_COMMITTED,
-                                                LockMode.OPTIMISTIC,
-                                                false,
-                                                false,
-                                                0)));
+                node.store()
+                        .begin(
+                                new TransactionOptions(
+                                        Isolation.READ_COMMITTED,
+                                        LockMode.OPTIMISTIC,
+                                        false,
+                                        false,
+                                        0));
         edits.writeTo(
                 transaction,
                 small.version() + 1,

@@ -10,7 +10,6 @@ import io.quorate.sql.api.Session;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
@@ -108,7 +107,7 @@ class DeadStoragesTest {
     /// Lists the keys of the databases' descriptors and counters.
     private List<ByteSlice> keysOfDatabases() {
         List<ByteSlice> keys = new ArrayList<>();
-        OldTransaction reader =
+        Transaction reader =
                 node.store()
                         .begin(
                                 new TransactionOptions(
@@ -119,7 +118,7 @@ class DeadStoragesTest {
                                         0));
         for (String prefix : List.of("ma", "mb", "mq")) {
             try (Transaction.RowCursor rows =
-                    reader.scan(KeyRange.prefix(ByteSlice.utf8(prefix)), false, 0)) {
+                    reader.statement().scan(KeyRange.prefix(ByteSlice.utf8(prefix)), false, 0)) {
                 for (var row = rows.next(); row != null; row = rows.next()) {
                     keys.add(row.key());
                 }

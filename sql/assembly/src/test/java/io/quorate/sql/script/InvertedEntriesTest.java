@@ -13,7 +13,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -53,11 +53,11 @@ final class InvertedEntriesTest {
     /// An entry that was removed behind the update's back stays missing.
     @Test
     void anUpdateWritesOnlyTheEntriesThatChange() {
-        write(raw -> raw.delete(keyOf(1, 2)));
+        write(raw -> raw.statement().delete(keyOf(1, 2)));
         Statements.run(session, "UPDATE t SET a = '{4,2,1}' WHERE id = 1");
         assertThat(answer(CHECK)).contains("XX002", "lacks an entry", "of row (id)=(1)");
 
-        write(raw -> raw.put(keyOf(1, 2), ByteSlice.of(1)));
+        write(raw -> raw.statement().put(keyOf(1, 2), ByteSlice.of(1)));
         assertThat(answer(CHECK)).isEqualTo("ADMIN CHECK TABLE");
     }
 
@@ -95,7 +95,7 @@ final class InvertedEntriesTest {
     }
 
     private String checkWith(ByteSlice key) {
-        write(raw -> raw.put(key, ByteSlice.of(1)));
+        write(raw -> raw.statement().put(key, ByteSlice.of(1)));
         String result = answer(CHECK);
         assertThat(answer("REINDEX INDEX i; " + CHECK)).isEqualTo("REINDEX\nADMIN CHECK TABLE");
         return result;
@@ -113,8 +113,8 @@ final class InvertedEntriesTest {
         return rows.entries(table.secondary().getFirst(), row, rows.rowKey(row)).getFirst().key();
     }
 
-    private void write(Consumer<OldTransaction> writes) {
-        OldTransaction raw = node.store().readAt(node.next());
+    private void write(Consumer<Transaction> writes) {
+        Transaction raw = node.begin();
         writes.accept(raw);
         raw.commit(Timestamp.MAX);
     }

@@ -1,6 +1,5 @@
 package io.quorate.sql.script;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
@@ -10,38 +9,42 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.internal.Components;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Metrics;
 import io.quorate.raftstore.founding.ClusterEnv;
-import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.RegionClient;
-import io.quorate.region.api.RegionDescriptor;
-import io.quorate.region.api.RegionEpoch;
-import io.quorate.region.api.RegionHeader;
-import io.quorate.region.api.RegionId;
-import io.quorate.region.api.RegionRequest;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.txn.api.OldTransactionManager;
+import io.quorate.txn.Transactions;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.TxnFaults;
+import io.quorate.txn.internal.AgeLimit;
+import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.TransactionManager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A SQL engine over a [MemoryStore], in a cluster of one node that nobody else talks to.
-public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClient, Network {
+/// SQL engines on the real transaction layer, in a cluster of one node that keeps its data in memory.
+/// It stands in for the oracle and the network. [OpenStores] closes it after the test that created it.
+public final class LoneNode implements ClusterMeta, TimestampOracle, Network, AutoCloseable {
     private static final int PROCESSORS = 4;
 
-    private final MemoryStore store = new MemoryStore();
+    private final Components components = new Components();
+    private final AtomicLong lastTimestamp = new AtomicLong();
+    private final LoneStore store;
+    private final Transactions transactions;
     private final NodeMemory memory;
     private @Nullable Metrics metrics;
     private final Disk disk;
@@ -59,6 +62,10 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
     public LoneNode(NodeMemory memory, Disk disk) {
         this.memory = memory;
         this.disk = disk;
+        Env env = env(new MemoryDisk());
+        store = components.add(new LoneStore(env, this), LoneStore::close);
+        transactions = transactions(env);
+        OpenStores.stopAfterTest(this::close);
     }
 
     /// One whose queries have to work from disk.
@@ -88,12 +95,26 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
         return Objects.requireNonNull(metrics).counter("quorate_sql_plans_total").sum();
     }
 
-    public MemoryStore store() {
-        return store;
+    /// For tests that read and write keys.
+    public TransactionManager store() {
+        return transactions;
+    }
+
+    /// Begins a pessimistic transaction at READ COMMITTED, which ends with the node at the latest.
+    public Transaction begin() {
+        TransactionOptions options =
+                new TransactionOptions(
+                        Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, false, false, 0);
+        return components.add(transactions.begin(options), Transaction::rollback);
+    }
+
+    /// How many keys and ranges this thread has requested from the region, with or without rows.
+    public long reads() {
+        return store.reads();
     }
 
     public CatalogFollower follower() {
-        return new CatalogFollower(new TransactionManager(store));
+        return new CatalogFollower(transactions);
     }
 
     /// Engines of one node share its data.
@@ -102,35 +123,52 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
     }
 
     QuorateSql engine(ClusterMeta meta, Planner planner) {
-        return engine(meta, planner, store);
+        Env env = env(disk);
+        metrics = env.metrics();
+        return components.add(
+                new QuorateSql(
+                        env,
+                        transactions(env),
+                        this,
+                        meta,
+                        store.router(),
+                        planner,
+                        memory,
+                        PROCESSORS),
+                QuorateSql::close);
     }
 
-    QuorateSql engine(ClusterMeta meta, Planner planner, OldTransactionManager transactions) {
+    private Transactions transactions(Env env) {
+        Transactions started =
+                new Transactions(env, this, store.router(), env::node, TxnFaults.NONE);
+        // Ends the heartbeats of the transactions that a test leaves open.
+        components.onStop(() -> started.setAgeLimit(() -> AgeLimit.SECONDS_MIN));
+        return started;
+    }
+
+    private Env env(Disk files) {
         MachineEnv.Halt halt =
                 (_, reason, cause) -> {
                     throw new IllegalStateException(reason, cause);
                 };
         MachineEnv machine = MachineEnv.of(new NodeId(1), Path.of("no-files-are-kept"), this, halt);
-        metrics = machine.metrics();
         Env env =
                 new MachineEnv(
                         machine.node(),
                         machine.clock(),
                         machine.random(),
-                        disk,
+                        files,
                         this,
                         machine.tasks(),
                         machine.metrics(),
                         halt);
-        return new QuorateSql(
-                new ClusterEnv(env, this, () -> clusterVersion),
-                transactions,
-                this,
-                meta,
-                this,
-                planner,
-                memory,
-                PROCESSORS);
+        return new ClusterEnv(env, this, () -> clusterVersion);
+    }
+
+    /// Stops the engines and the store.
+    @Override
+    public void close() {
+        components.stop();
     }
 
     @Override
@@ -160,30 +198,13 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
 
     @Override
     public Timestamp next() {
-        return store.tick();
+        long now = Timestamp.of(System.currentTimeMillis(), 0).value();
+        return new Timestamp(lastTimestamp.updateAndGet(last -> Math.max(last + 2, now)));
     }
 
     @Override
     public Timestamp lastSeen() {
-        return store.now();
-    }
-
-    @Override
-    public SendResult send(
-            ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
-        throw new UnsupportedOperationException("there are no regions");
-    }
-
-    @Override
-    public RegionDescriptor regionOf(ByteSlice key) {
-        throw new UnsupportedOperationException("there are no regions");
-    }
-
-    @Override
-    public List<RegionDescriptor> regionsOf(KeyRange range) {
-        return List.of(
-                new RegionDescriptor(
-                        new RegionId(1), new RegionEpoch(1, 1), KeyRange.ALL, nodes()));
+        return new Timestamp(lastTimestamp.get());
     }
 
     @Override

@@ -64,14 +64,14 @@ public final class MemoryDisk implements Disk {
         private int size;
 
         @Override
-        public int read(ByteBuffer target, long position) {
+        public synchronized int read(ByteBuffer target, long position) {
             int count = Math.clamp(size - position, 0, target.remaining());
             target.put(bytes, (int) position, count);
             return count;
         }
 
         @Override
-        public void write(ByteBuffer source, long position) {
+        public synchronized void write(ByteBuffer source, long position) {
             int end = Math.toIntExact(position + source.remaining());
             if (end > bytes.length) {
                 bytes = Arrays.copyOf(bytes, Math.max(end, 2 * bytes.length));
@@ -84,12 +84,12 @@ public final class MemoryDisk implements Disk {
         public void sync() {}
 
         @Override
-        public long size() {
+        public synchronized long size() {
             return size;
         }
 
         @Override
-        public void truncate(long newSize) {
+        public synchronized void truncate(long newSize) {
             size = (int) newSize;
         }
 

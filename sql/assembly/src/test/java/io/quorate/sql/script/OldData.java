@@ -9,10 +9,9 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
-import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.TransactionManager;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -39,18 +38,18 @@ public final class OldData {
     private OldData() {}
 
     /// Writes the recorded rows into an empty database. Its SQL engines must start afterwards.
-    public static void load(String name, OldTransactionManager store, ClusterMeta meta) {
+    public static void load(String name, TransactionManager store, ClusterMeta meta) {
         meta.allocateIds(IDS);
-        OldTransaction writer = begin(store);
-        rows(name).forEach(writer::put);
+        Transaction writer = begin(store);
+        rows(name).forEach(writer.statement()::put);
         writer.commit(Timestamp.MAX);
     }
 
     /// Replaces the loaded rows of one script with those of a script that continues it. The former become history.
-    public static void replace(String loaded, String next, OldTransactionManager store) {
-        OldTransaction writer = begin(store);
-        rows(loaded).keySet().forEach(writer::delete);
-        rows(next).forEach(writer::put);
+    public static void replace(String loaded, String next, TransactionManager store) {
+        Transaction writer = begin(store);
+        rows(loaded).keySet().forEach(writer.statement()::delete);
+        rows(next).forEach(writer.statement()::put);
         writer.commit(Timestamp.MAX);
     }
 
@@ -86,7 +85,8 @@ public final class OldData {
                 }
             }
             List<String> lines = new ArrayList<>();
-            try (Transaction.RowCursor rows = begin(node.store()).scan(KeyRange.ALL, false, 0)) {
+            try (Transaction.RowCursor rows =
+                    begin(node.store()).statement().scan(KeyRange.ALL, false, 0)) {
                 for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                     lines.add(
                             HEX.formatHex(row.key().toByteArray())
@@ -98,7 +98,7 @@ public final class OldData {
         }
     }
 
-    private static OldTransaction begin(OldTransactionManager store) {
+    private static Transaction begin(TransactionManager store) {
         return store.begin(
                 new TransactionOptions(
                         Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0));

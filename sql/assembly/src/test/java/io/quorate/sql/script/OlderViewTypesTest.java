@@ -16,7 +16,6 @@ import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Map;
@@ -72,15 +71,16 @@ final class OlderViewTypesTest {
     }
 
     private void replace(ByteSlice descriptor, ByteSlice replacement) {
-        OldTransaction raw = node.store().readAt(node.next());
+        Transaction raw = node.begin();
         KeyValue row;
         try (Transaction.RowCursor rows =
-                raw.scan(new KeyRange(ByteSlice.utf8("m"), ByteSlice.utf8("n")), false, 0)) {
+                raw.statement()
+                        .scan(new KeyRange(ByteSlice.utf8("m"), ByteSlice.utf8("n")), false, 0)) {
             do {
                 row = Objects.requireNonNull(rows.next());
             } while (!row.value().equals(descriptor));
         }
-        raw.put(row.key(), replacement);
+        raw.statement().put(row.key(), replacement);
         raw.commit(Timestamp.MAX);
     }
 

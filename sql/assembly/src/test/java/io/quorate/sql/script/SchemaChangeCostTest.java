@@ -3,10 +3,12 @@ package io.quorate.sql.script;
 import static io.quorate.sql.script.Statements.run;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
+import com.sun.management.ThreadMXBean;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
+import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,8 +109,13 @@ final class SchemaChangeCostTest {
     }
 
     private long cost(Runnable work) {
-        long before = node.store().allocatedOutsideBytes();
+        long before = allocatedBytes();
         work.run();
-        return node.store().allocatedOutsideBytes() - before;
+        return allocatedBytes() - before;
+    }
+
+    private static long allocatedBytes() {
+        return ((ThreadMXBean) ManagementFactory.getThreadMXBean())
+                .getCurrentThreadAllocatedBytes();
     }
 }

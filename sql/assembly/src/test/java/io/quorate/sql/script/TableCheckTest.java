@@ -17,7 +17,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -67,7 +67,10 @@ final class TableCheckTest {
                         "SCHEMA public",
                         "DATABASE " + QuorateSql.DATABASE)) {
             write(raw ->
-                    raw.delete(entry("t_u_key", "k99", "r", "w", "p", "u99", "d99", "K99").key()));
+                    raw.statement()
+                            .delete(
+                                    entry("t_u_key", "k99", "r", "w", "p", "u99", "d99", "K99")
+                                            .key()));
             assertThat(answer(CHECK))
                     .contains(
                             "XX002",
@@ -82,7 +85,9 @@ final class TableCheckTest {
     @Test
     void amcheckReportsTheDamagedIndexOnly() {
         Statements.run(session, "CREATE EXTENSION amcheck");
-        write(raw -> raw.delete(entry("t_u_key", "k99", "r", "w", "p", "u99", "d99", "K99").key()));
+        write(raw ->
+                raw.statement()
+                        .delete(entry("t_u_key", "k99", "r", "w", "p", "u99", "d99", "K99").key()));
         put(entry("covering", "gone", "r", "w", "other", "other", "d2", "K1"));
         for (String function : List.of("bt_index_check", "bt_index_parent_check")) {
             String call = "SELECT " + function + "('%s')";
@@ -103,8 +108,8 @@ final class TableCheckTest {
         Statements.run(session, "CREATE EXTENSION amcheck");
         Object[] row = {"x", null, "w", "p", "u", "d", "X"};
         write(raw -> {
-            raw.put(rows().rowKey(new Object[] {"k1"}), ByteSlice.of(1, 4, 100));
-            raw.put(rows().rowKey(row), valueOf(rows(), row));
+            raw.statement().put(rows().rowKey(new Object[] {"k1"}), ByteSlice.of(1, 4, 100));
+            raw.statement().put(rows().rowKey(row), valueOf(rows(), row));
         });
         assertThat(Statements.answer(session, "SELECT msg FROM verify_heapam('t')"))
                 .satisfiesExactly(
@@ -122,11 +127,13 @@ final class TableCheckTest {
                 session,
                 "CREATE EXTENSION amcheck; CREATE ROLE ann; GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA public TO ann");
         Statements.run(session, "SET ROLE ann");
-        write(raw -> raw.delete(entry("t_u_key", "k99", "r", "w", "p", "u99", "d99", "K99").key()));
+        write(raw ->
+                raw.statement()
+                        .delete(entry("t_u_key", "k99", "r", "w", "p", "u99", "d99", "K99").key()));
         assertThat(answer("SELECT bt_index_check('t_u_key')"))
                 .isEqualTo("ERROR XX002: index \"t_u_key\" of table \"t\" lacks an entry");
         Object[] row = {"secret", null, "w", "p", "u", "d", "SECRET"};
-        write(raw -> raw.put(rows().rowKey(row), valueOf(rows(), row)));
+        write(raw -> raw.statement().put(rows().rowKey(row), valueOf(rows(), row)));
         String heap = "SELECT msg FROM verify_heapam('t')";
         assertThat(answer(heap)).isEqualTo("msg\ntable \"t\" has a damaged row");
         Statements.run(session, "RESET ROLE; GRANT SELECT ON t TO ann; SET ROLE ann");
@@ -225,11 +232,13 @@ final class TableCheckTest {
     @Test
     void findsBytesThatDoNotDecode() {
         write(raw ->
-                raw.put(
-                        entry("t_u_key", "k1", "r", "w", "p", "u1", "d1", "K1").key(),
-                        ByteSlice.of(9)));
+                raw.statement()
+                        .put(
+                                entry("t_u_key", "k1", "r", "w", "p", "u1", "d1", "K1").key(),
+                                ByteSlice.of(9)));
         assertThat(answer(CHECK)).contains("XX002", "cannot be decoded");
-        write(raw -> raw.put(rows().rowKey(new Object[] {"k1"}), ByteSlice.of(1, 4, 100)));
+        write(raw ->
+                raw.statement().put(rows().rowKey(new Object[] {"k1"}), ByteSlice.of(1, 4, 100)));
         assertThat(answer(CHECK)).contains("XX001", "cannot be decoded");
     }
 
@@ -274,7 +283,7 @@ final class TableCheckTest {
         assertThat(checkWith("c", "ab", finer))
                 .contains("XX001", "\"n\" does not fit its type numeric(3,1)");
         Object[] row = {"c", "unknown", fitting};
-        write(raw -> raw.put(rows().rowKey(row), valueOf(rows(), row)));
+        write(raw -> raw.statement().put(rows().rowKey(row), valueOf(rows(), row)));
         assertThat(answer(CHECK)).contains("XX001", "\"v\" does not fit", "(id)=(c)");
         Statements.run(session, "ALTER TABLE t ALTER v TYPE varchar");
         assertConsistent();
@@ -290,9 +299,9 @@ final class TableCheckTest {
             TableRows.IndexEntry entry = entry(index.name(), row);
             planted.put(entry.key(), entry.value());
         }
-        write(raw -> planted.forEach(raw::put));
+        write(raw -> planted.forEach(raw.statement()::put));
         String result = answer(CHECK);
-        write(raw -> planted.keySet().forEach(raw::delete));
+        write(raw -> planted.keySet().forEach(raw.statement()::delete));
         return result;
     }
 
@@ -316,7 +325,7 @@ final class TableCheckTest {
     }
 
     private void put(TableRows.IndexEntry entry) {
-        write(raw -> raw.put(entry.key(), entry.value()));
+        write(raw -> raw.statement().put(entry.key(), entry.value()));
     }
 
     private static ByteSlice valueOf(TableRows rows, Object[] row) {
@@ -328,8 +337,8 @@ final class TableCheckTest {
                 new ByteWriter());
     }
 
-    private void write(Consumer<OldTransaction> writes) {
-        OldTransaction raw = node.store().readAt(node.next());
+    private void write(Consumer<Transaction> writes) {
+        Transaction raw = node.begin();
         writes.accept(raw);
         raw.commit(Timestamp.MAX);
     }

@@ -27,7 +27,6 @@ import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.tso.internal.RunningTime;
-import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.internal.OwnTransactions;
 import io.quorate.txn.internal.TransactionManager;
@@ -248,11 +247,6 @@ public final class Backups implements BackupService {
     /// Adds the holds of backups, and spares the rows of an unfinished restore, which no catalog names.
     public Graveyard guard(Graveyard graveyard) {
         return new Graveyard() {
-            @Override
-            public Timestamp heldAt() {
-                return heldAt(GarbageConfig.STANDARD.keptMillis());
-            }
-
             @Override
             public Timestamp heldAt(long keptMillis) {
                 return Timestamp.min(graveyard.heldAt(keptMillis), held(keptMillis));

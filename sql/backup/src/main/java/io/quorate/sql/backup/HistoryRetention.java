@@ -6,7 +6,6 @@ import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.tso.internal.RunningTime;
-import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +15,6 @@ import org.jspecify.annotations.Nullable;
 public record HistoryRetention(
         Graveyard others, SchemaManager schemas, @Nullable ClusterClock clock)
         implements Graveyard {
-    @Override
-    public Timestamp heldAt() {
-        return heldAt(GarbageConfig.STANDARD.keptMillis());
-    }
-
     @Override
     public Timestamp heldAt(long keptMillis) {
         schemas.refresh();

@@ -5,7 +5,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Shortcut;
 import io.quorate.sql.type.ValueCompression;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -33,11 +32,8 @@ public final class LongValueWriter {
         this.bytesMin = bytesMin;
     }
 
-    /// Returns the threshold for the rows that a transaction writes now.
-    public static int bytesMin(Env env, Transaction transaction) {
-        if (!transaction.hasAttachedKeys()) {
-            return NEVER;
-        }
+    /// Returns the threshold for the rows that are written now.
+    public static int bytesMin(Env env) {
         return env.allows(Shortcut.INLINE_VALUES)
                 ? ValueCompression.LONG_BYTES_MIN
                 : TINY_BYTES_MIN;

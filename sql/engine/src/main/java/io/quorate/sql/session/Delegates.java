@@ -42,7 +42,7 @@ public final class Delegates implements AutoCloseable {
     private static final int RUNNING_MAX = 1_024;
 
     private final Services services;
-    private final @Nullable LeafTransactions leaves;
+    private final LeafTransactions leaves;
     private final @Nullable KeyLeaders leaders;
     private final IntSupplier processIds;
     private final AtomicInteger running = new AtomicInteger();
@@ -87,7 +87,7 @@ public final class Delegates implements AutoCloseable {
         try {
             Delegate delegate =
                     running.incrementAndGet() > RUNNING_MAX ? null : take(request.session());
-            if (delegate == null || leaves == null || leaders == null) {
+            if (delegate == null || leaders == null) {
                 return ForwardReply.declined(request.sequences());
             }
             boolean isSound = false;

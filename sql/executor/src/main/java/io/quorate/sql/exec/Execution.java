@@ -1,7 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.txn.internal.TxnStatement.InternalView;
+import io.quorate.txn.internal.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a plan. A change is done, whole, by the first call of [#next].
@@ -23,7 +23,7 @@ public interface Execution extends AutoCloseable {
     @Nullable ByteSlice onlyKey();
 
     /// Makes FOR UPDATE recheck a concurrently changed row instead of restarting the statement.
-    void lockThrough(InternalView view);
+    void lockThrough(Transaction.View view);
 
     @Override
     void close();

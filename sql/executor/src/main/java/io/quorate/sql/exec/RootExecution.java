@@ -13,7 +13,7 @@ import io.quorate.sql.exec.runtime.Run;
 import io.quorate.sql.exec.scan.KeyRanges;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
-import io.quorate.txn.internal.TxnStatement.InternalView;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,7 @@ final class RootExecution implements Execution {
     }
 
     @Override
-    public void lockThrough(InternalView view) {
+    public void lockThrough(Transaction.View view) {
         run.lockThrough(view);
     }
 

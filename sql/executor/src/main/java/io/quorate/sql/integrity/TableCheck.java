@@ -53,9 +53,7 @@ public final class TableCheck {
     ///     violates NOT NULL, a CHECK, a domain or the partition bounds
     public void run(TableDescriptor table, UnaryOperator<@Nullable Object[]> revalidation) {
         CheckedRows rows = rowsOf(table, revalidation);
-        if (statement.transaction().hasAttachedKeys()) {
-            new PieceCheck(rows).run(statement);
-        }
+        new PieceCheck(rows).run(statement);
         List<IndexCheck> indexes =
                 IndexRecords.withRecords(table, table.secondary()).stream()
                         .filter(index -> !index.isBeingBuilt())

@@ -5,8 +5,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.Transaction;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -45,12 +45,12 @@ public final class Statements {
     private Statements() {}
 
     /// Runs a statement, again on a newer snapshot if a row is newer than the one it has.
-    public static void run(OldTransaction transaction, Runnable body) {
+    public static void run(Transaction transaction, Runnable body) {
         transaction.beginStatement();
         for (int tries = 1; ; tries++) {
             try {
                 body.run();
-                transaction.endStatement();
+                transaction.statement().checkWrites();
                 return;
             } catch (QuorateException error) {
                 if (error.code() != ErrorCode.NEWER_ROW || tries == TRIES_MAX) {

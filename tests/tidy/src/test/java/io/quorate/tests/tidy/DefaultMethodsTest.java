@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// Released interfaces grow by default methods, which the compiler lets an implementation forget. Ours must not.
 class DefaultMethodsTest {
-    private static final String TRANSACTION = "io.quorate.txn.api.OldTransaction";
+    private static final String TRANSACTION = "io.quorate.txn.internal.Transaction";
 
     private static final List<String> RELEASED =
             List.of(
@@ -23,7 +23,7 @@ class DefaultMethodsTest {
                     "io.quorate.region.api.RegionClient",
                     "io.quorate.region.api.StorageEngine",
                     TRANSACTION,
-                    "io.quorate.txn.api.OldTransactionManager",
+                    "io.quorate.txn.internal.TransactionManager",
                     "io.quorate.sql.api.Client",
                     "io.quorate.sql.api.Session");
 

@@ -8,7 +8,7 @@ import io.quorate.sql.row.VectorKeys.Section;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.MemoryDisk;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -294,8 +294,8 @@ final class VectorIndexTest {
     void theCheckFindsALostKeyInEverySection() {
         for (Section section : Section.values()) {
             t.insert(1);
-            OldTransaction raw = t.node.store().readAt(t.node.next());
-            raw.delete(t.stored(section).getFirst().key());
+            Transaction raw = t.node.begin();
+            raw.statement().delete(t.stored(section).getFirst().key());
             raw.commit(Timestamp.MAX);
             assertThat(t.answer(CHECK)).as("%s", section).contains("XX002");
             t.run("REINDEX INDEX i; " + CHECK);

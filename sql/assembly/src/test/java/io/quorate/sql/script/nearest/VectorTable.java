@@ -12,7 +12,6 @@ import io.quorate.sql.row.VectorKeys;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.txn.internal.RowCursors;
-import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -123,7 +122,7 @@ final class VectorTable implements AutoCloseable {
                                 .find("public", "t", List.of());
         KeyRange range = new VectorKeys(table, table.secondary().getFirst()).range(section);
         return RowCursors.take(
-                Transaction.of(node.store().readAt(node.next())).statement().scan(range, false, 0),
+                node.store().readAt(node.next()).statement().scan(range, false, 0),
                 Integer.MAX_VALUE);
     }
 

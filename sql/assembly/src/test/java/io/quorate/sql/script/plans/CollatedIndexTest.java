@@ -17,7 +17,7 @@ import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ final class CollatedIndexTest {
         session.close();
         Catalog catalog = node.follower().follow();
         TableDescriptor table = catalog.tables().iterator().next();
-        OldTransaction raw = node.store().readAt(node.next());
+        Transaction raw = node.begin();
         List<String> names = new ArrayList<>();
         for (IndexDescriptor index : table.secondary()) {
             if (index.attribute(IndexAttribute.IcuVersion.class) != null) {
@@ -125,9 +125,10 @@ final class CollatedIndexTest {
                                         .with(new IndexAttribute.IcuVersion("50.1")));
             }
         }
-        raw.put(
-                CatalogStore.descriptorOf(table.oid(), catalog).start(),
-                DescriptorCodec.write(table));
+        raw.statement()
+                .put(
+                        CatalogStore.descriptorOf(table.oid(), catalog).start(),
+                        DescriptorCodec.write(table));
         raw.commit(Timestamp.MAX);
         session = open();
         return names;

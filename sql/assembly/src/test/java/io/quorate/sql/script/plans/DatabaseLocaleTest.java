@@ -12,7 +12,7 @@ import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -249,12 +249,14 @@ ANALYZE t
         session.close();
         Catalog catalog = node.follower().follow();
         TableDescriptor table = catalog.tables().iterator().next();
-        OldTransaction raw = node.store().readAt(node.next());
-        raw.put(
-                CatalogStore.descriptorOf(table.oid(), catalog).start(),
-                DescriptorCodec.write(
-                        table.withPrimary(
-                                table.primary().with(new IndexAttribute.IcuVersion("50.1")))));
+        Transaction raw = node.begin();
+        raw.statement()
+                .put(
+                        CatalogStore.descriptorOf(table.oid(), catalog).start(),
+                        DescriptorCodec.write(
+                                table.withPrimary(
+                                        table.primary()
+                                                .with(new IndexAttribute.IcuVersion("50.1")))));
         raw.commit(Timestamp.MAX);
         engine = node.engine();
         session = engine.open(QuorateSql.SUPERUSER, "d1", Map.of());

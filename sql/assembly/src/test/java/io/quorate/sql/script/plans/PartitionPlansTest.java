@@ -192,9 +192,9 @@ class PartitionPlansTest {
     }
 
     private long readsOf(String query) {
-        long before = node.store().reads();
+        long before = node.reads();
         run(query);
-        return node.store().reads() - before;
+        return node.reads() - before;
     }
 
     private String explain(String query) {

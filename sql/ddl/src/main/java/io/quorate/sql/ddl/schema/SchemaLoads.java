@@ -238,7 +238,7 @@ public final class SchemaLoads {
                 workspace,
                 duplicates,
                 manager::newTimestamp,
-                LongValueWriter.bytesMin(manager.env(), changes.transaction()));
+                LongValueWriter.bytesMin(manager.env()));
     }
 
     /// Takes keys under prefixes that no committed schema knows.

@@ -29,7 +29,7 @@ public final class ForwardingNode {
     private static final long ROUTINE_RUN_NANOS = TimeUnit.DAYS.toNanos(365);
 
     private final Env env;
-    private final @Nullable LeafTransactions leaves;
+    private final LeafTransactions leaves;
     private final @Nullable KeyLeaders leaders;
     private final ClusterMeta meta;
     private final Function<ForwardRequest, ForwardReply> here;
@@ -37,12 +37,11 @@ public final class ForwardingNode {
     private final LongAdder returned;
     private volatile long lastCallNanos;
 
-    /// @param leaves null if the node's transactions cannot have any
     /// @param leaders null if the node has no route cache
     /// @param here runs a request on this node
     public ForwardingNode(
             Env env,
-            @Nullable LeafTransactions leaves,
+            LeafTransactions leaves,
             @Nullable KeyLeaders leaders,
             ClusterMeta meta,
             Function<ForwardRequest, ForwardReply> here) {
@@ -56,10 +55,7 @@ public final class ForwardingNode {
     }
 
     boolean isEnabled() {
-        return leaves != null
-                && leaders != null
-                && !env.network().isDirect()
-                && meta.nodes().size() > 1;
+        return leaders != null && !env.network().isDirect() && meta.nodes().size() > 1;
     }
 
     /// Returns the fact that says who leads a statement's keys.
@@ -93,7 +89,7 @@ public final class ForwardingNode {
     }
 
     LeafTransactions leaves() {
-        return Check.present(leaves, "forwarding is enabled");
+        return leaves;
     }
 
     KeyLeaders leaders() {

@@ -1,7 +1,6 @@
 package io.quorate.sql.session.largeobject;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
@@ -260,8 +259,7 @@ public final class SessionLargeObjects {
         }
 
         private Transaction.View currentView() {
-            return Check.present(
-                    transaction.statement().view(), "a session's transaction has views");
+            return transaction.statement().view();
         }
 
         private long change(Supplier<Long> work) {

@@ -3,7 +3,7 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.exec.Execution;
-import io.quorate.txn.internal.TxnStatement.InternalView;
+import io.quorate.txn.internal.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a query that locks or changes rows, for a DDL statement. The query has run to its end, because a conflict
@@ -42,7 +42,7 @@ final class FinishedQuery implements Execution {
     }
 
     @Override
-    public void lockThrough(InternalView view) {
+    public void lockThrough(Transaction.View view) {
         throw Check.unreachable("its rows are locked");
     }
 

@@ -3,17 +3,17 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.exec.Execution;
-import io.quorate.txn.internal.TxnStatement.InternalView;
+import io.quorate.txn.internal.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /// A query that computes each row in the view that it began with, as a cursor does. Between two rows, its parent
 /// statement reads and writes outside that view.
 final class QueryInView implements Execution {
     private final Execution query;
-    private final InternalView view;
+    private final Transaction.View view;
     private @Nullable Object @Nullable [] row;
 
-    QueryInView(Execution query, InternalView view) {
+    QueryInView(Execution query, Transaction.View view) {
         this.query = query;
         this.view = view;
     }
@@ -45,7 +45,7 @@ final class QueryInView implements Execution {
     }
 
     @Override
-    public void lockThrough(InternalView other) {
+    public void lockThrough(Transaction.View other) {
         throw Check.unreachable("it locks no rows");
     }
 

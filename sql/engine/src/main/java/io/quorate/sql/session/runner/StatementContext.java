@@ -22,7 +22,6 @@ import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.WriterId;
 import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.Transaction.Nesting;
-import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +103,7 @@ public final class StatementContext implements AutoCloseable {
     }
 
     Execution start(CompiledPlan inner, @Nullable Object[] parameters) {
-        InternalView view =
+        Transaction.View view =
                 inner.mayRunVolatileRoutine() && !inner.physical().writes()
                         ? transaction().statement().view()
                         : null;
@@ -143,7 +142,7 @@ public final class StatementContext implements AutoCloseable {
                 // Rows that a schema change moves are not new.
                 firesTriggers ? functions.session().usage().tally() : new UsageTally(),
                 functions.env().clusterVersion(),
-                LongValueWriter.bytesMin(functions.env(), transaction()));
+                LongValueWriter.bytesMin(functions.env()));
     }
 
     /// What its functions see of the session.

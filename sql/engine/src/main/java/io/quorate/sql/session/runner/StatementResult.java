@@ -4,7 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.api.Portal.RowSink;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.spill.RowSource;
-import io.quorate.txn.internal.TxnStatement.InternalView;
+import io.quorate.txn.internal.Transaction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,7 +28,7 @@ public sealed interface StatementResult extends AutoCloseable
     /// A query computes its rows as they are fetched.
     ///
     /// @param view what it reads if other statements may run in between
-    record Query(StatementContext context, Execution execution, @Nullable InternalView view)
+    record Query(StatementContext context, Execution execution, Transaction.@Nullable View view)
             implements StatementResult {
         @Override
         public boolean fetch(int rowsMax, RowSink sink) {

@@ -23,7 +23,6 @@ import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.internal.Transaction;
-import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -197,7 +196,7 @@ public final class StatementRunner {
         boolean inParts = statement.has(Fact.FETCHED_IN_PARTS);
         Admitted admitted = contexts.admit(statement, inSession, true);
         CompiledPlan plan = admitted.plan();
-        InternalView view = inParts && plan.canStream() ? viewOf(admitted) : null;
+        Transaction.View view = inParts && plan.canStream() ? viewOf(admitted) : null;
         if (view == null && plan.physical().writes()) {
             return null;
         }
@@ -209,7 +208,7 @@ public final class StatementRunner {
     }
 
     /// The view of a cursor, which cannot be planned again.
-    private @Nullable InternalView viewOf(Admitted admitted) {
+    private Transaction.View viewOf(Admitted admitted) {
         Transaction transaction = admitted.transaction();
         transaction
                 .statement()
@@ -251,7 +250,7 @@ public final class StatementRunner {
     }
 
     private StatementResult.Query start(
-            RowStatement statement, Admitted admitted, @Nullable InternalView view) {
+            RowStatement statement, Admitted admitted, Transaction.@Nullable View view) {
         StatementContext context = contexts.contextOf(admitted, null);
         try {
             return new StatementResult.Query(

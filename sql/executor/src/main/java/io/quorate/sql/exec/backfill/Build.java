@@ -58,7 +58,7 @@ final class Build {
         sizes = BuildSizes.of(node, owner instanceof BuildOwner.Concurrent);
         end = Check.present(mapping.sourceRange().end(), "an index has an end");
         beginRound(mapping.sourceRange().start());
-        longValueBytesMin = LongValueWriter.bytesMin(node.env(), reader);
+        longValueBytesMin = LongValueWriter.bytesMin(node.env());
     }
 
     void run(JobSpec spec) {

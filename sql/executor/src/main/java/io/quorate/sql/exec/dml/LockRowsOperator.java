@@ -18,9 +18,9 @@ import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.StatementAccess;
+import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.internal.Transaction.FollowedRow;
 import io.quorate.txn.internal.Transaction.LockedRow;
-import io.quorate.txn.internal.TxnStatement.FollowedRow;
-import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -43,7 +43,7 @@ public final class LockRowsOperator implements Operator {
     private final Operator input;
     private final PlanNode.LockRows node;
     private final Frame frame;
-    private @Nullable InternalView view;
+    private Transaction.@Nullable View view;
     private @Nullable Rechecker rechecker;
 
     /// How many more rows will be asked for, if the node [locks ahead][Batching#locksAhead].
@@ -192,7 +192,7 @@ public final class LockRowsOperator implements Operator {
         return granted;
     }
 
-    private @Nullable Object @Nullable [] nextOfCursor(InternalView cursor) {
+    private @Nullable Object @Nullable [] nextOfCursor(Transaction.View cursor) {
         while (true) {
             Cancellation.step();
             @Nullable Object[] row = input.next();
@@ -231,7 +231,8 @@ public final class LockRowsOperator implements Operator {
         }
     }
 
-    private @Nullable Object @Nullable [] lockLatest(InternalView cursor, @Nullable Object[] row) {
+    private @Nullable Object @Nullable [] lockLatest(
+            Transaction.View cursor, @Nullable Object[] row) {
         RecheckPlan recheck = Check.present(node.recheck(), "a cursor rechecks");
         List<KeyValue> latest = new ArrayList<>();
         boolean changed = false;

@@ -2,8 +2,7 @@ package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.Callee;
@@ -114,8 +113,7 @@ final class Rechecker {
         for (Scalar condition : plannedFor(plan, frame).conditions()) {
             if (callsStableRoutine(condition.expr())
                     && !statement.atLockedVersion(null, () -> frame.passes(condition, row))) {
-                throw new QuorateException(
-                        ErrorCode.NEWER_ROW,
+                throw Restart.NEWER_ROW.error(
                         "could not serialize access: a function in a condition has changed its result");
             }
         }

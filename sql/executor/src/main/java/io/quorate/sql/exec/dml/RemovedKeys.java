@@ -119,16 +119,12 @@ final class RemovedKeys {
         lockedEnd = current;
         batchEnd = Math.min(queue.size(), current + batchKeys);
         List<Gone> changes = queue.subList(batchStart, batchEnd);
-        Supplier<@Nullable ByteSlice> writes =
-                repeatsSearch(changes)
-                        ? frame.context().statement().constraints().followWrites()
-                        : null;
-        if (writes != null) {
+        if (repeatsSearch(changes)) {
             batch =
                     new Batch(
                             new ArrayList<>(changes.size()),
                             new HashMap<>(),
-                            writes,
+                            frame.context().statement().constraints().followWrites(),
                             frame.run().workspace().spillable());
             if (!search(changes, batch)) {
                 abandonBatch();

@@ -11,7 +11,7 @@ import io.quorate.sql.plan.explain.Footprint;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.txn.internal.StatementAccess;
-import io.quorate.txn.internal.TxnStatement.InternalView;
+import io.quorate.txn.internal.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /// The bookkeeping of one run: what is held for it.
@@ -22,7 +22,7 @@ public final class Run {
     private final OperatorFactory operators;
     private final ConstraintChecks checks;
     private final @Nullable SeveralChanges several;
-    private @Nullable InternalView view;
+    private Transaction.@Nullable View view;
 
     private boolean mayStopEarly;
     private final LongValueReader longValues;
@@ -126,12 +126,12 @@ public final class Run {
         return mayStopEarly || view != null;
     }
 
-    public void lockThrough(InternalView cursorView) {
+    public void lockThrough(Transaction.View cursorView) {
         view = cursorView;
     }
 
     /// Null unless the run is a cursor's.
-    public @Nullable InternalView view() {
+    public Transaction.@Nullable View view() {
         return view;
     }
 

@@ -20,6 +20,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -191,6 +192,11 @@ final class SeveralChanges implements StatementAccess {
     }
 
     // The rest is forwarded.
+
+    @Override
+    public void scanWithAttached(KeyRange range, BiConsumer<ByteSlice, ByteSlice> action) {
+        statement.scanWithAttached(range, action);
+    }
 
     @Override
     public List<@Nullable ByteSlice> getAttached(List<ByteSlice> keys) {

@@ -20,7 +20,6 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.tso.internal.RunningTime;
-import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,11 +73,6 @@ public final class SlotKeeper implements Graveyard {
         this.slots = slots;
         this.changes = changes;
         gauges = new SlotGauges(schemas.env());
-    }
-
-    @Override
-    public Timestamp heldAt() {
-        return heldAt(GarbageConfig.STANDARD.keptMillis());
     }
 
     @Override

@@ -19,7 +19,6 @@ import io.quorate.sql.QuorateSql;
 import io.quorate.tests.sim.Administrator;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.txn.internal.Transaction;
-import io.quorate.txn.internal.TransactionManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -138,9 +137,7 @@ final class ZoneWatch implements AutoCloseable {
         return cluster.world.call(
                 first.env(),
                 () -> {
-                    Transaction reader =
-                            new TransactionManager(first.transactions())
-                                    .readAt(first.tso().oracle().next());
+                    Transaction reader = first.transactions().readAt(first.tso().oracle().next());
                     List<String> keys = new ArrayList<>();
                     try (Transaction.RowCursor rows = reader.statement().scan(CLAIMS, false, 0)) {
                         for (KeyValue row = rows.next(); row != null; row = rows.next()) {

@@ -3,17 +3,17 @@ package io.quorate.tests.sim.bank;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.sim.SimRandom;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.bank.BankBook.Told;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
-import io.quorate.txn.api.OldTransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.Transaction.LockedRow;
+import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,7 +52,7 @@ final class BankClient {
 
     /// Reads all accounts in one snapshot; true if it came to a total.
     boolean audit() {
-        OldTransaction transaction = beginAudit();
+        Transaction transaction = beginAudit();
         try {
             transaction.beginStatement();
             switch (random.nextInt(3)) {
@@ -70,21 +70,21 @@ final class BankClient {
     }
 
     /// On leaders, on followers, or on a stale snapshot from after the bank opened.
-    private OldTransaction beginAudit() {
+    private Transaction beginAudit() {
         long lagNanosMax = (node.env().clock().nanos() - openSinceNanos) * 9 / 10;
-        OldTransactionManager.Stale stale =
+        TransactionManager.Stale stale =
                 random.chance(0.3) ? node.transactions().beginStale(lagNanosMax) : null;
         if (stale != null) {
             return stale.transaction();
         }
-        OldTransaction fresh = node.transactions().begin(Statements.SNAPSHOT);
+        Transaction fresh = node.transactions().begin(Statements.SNAPSHOT);
         fresh.setFollowerReads(random.chance(0.5));
         return fresh;
     }
 
     private Told carryOut(Transfer transfer) {
         TransactionOptions options = Statements.KINDS.get(random.nextInt(Statements.KINDS.size()));
-        OldTransaction transaction = node.transactions().begin(options);
+        Transaction transaction = node.transactions().begin(options);
         try {
             if (options.autocommit() || random.chance(0.5)) {
                 Statements.run(transaction, () -> moveAtOnce(transaction, transfer));
@@ -107,7 +107,7 @@ final class BankClient {
         }
     }
 
-    private void moveAtOnce(OldTransaction transaction, Transfer transfer) {
+    private void moveAtOnce(Transaction transaction, Transfer transfer) {
         ByteSlice from = BankKeys.account(transfer.from());
         ByteSlice to = BankKeys.account(transfer.to());
         Map<ByteSlice, ByteSlice> rows = toBeWritten(transaction, List.of(from, to));
@@ -116,18 +116,18 @@ final class BankClient {
         note(transaction, transfer);
     }
 
-    private void add(OldTransaction transaction, int account, long amount) {
+    private void add(Transaction transaction, int account, long amount) {
         ByteSlice key = BankKeys.account(account);
         put(transaction, key, toBeWritten(transaction, List.of(key)).get(key), amount);
     }
 
     /// Where the commit looks for conflicts, rows need no lock; one does no harm.
-    private Map<ByteSlice, ByteSlice> toBeWritten(
-            OldTransaction transaction, List<ByteSlice> keys) {
+    private Map<ByteSlice, ByteSlice> toBeWritten(Transaction transaction, List<ByteSlice> keys) {
         if (transaction.isOptimistic() && random.chance(0.5)) {
-            return transaction.getAll(keys);
+            return transaction.statement().get(keys);
         }
-        List<LockedRow> locked = transaction.lock(keys, WaitPolicy.WAIT);
+        List<LockedRow> locked =
+                transaction.statement().lock(keys, RowLock.UPDATE, WaitPolicy.WAIT);
         Map<ByteSlice, ByteSlice> rows = new TreeMap<>();
         for (int i = 0; i < keys.size(); i++) {
             ByteSlice value = locked.get(i).value();
@@ -139,32 +139,33 @@ final class BankClient {
     }
 
     private static void put(
-            OldTransaction transaction, ByteSlice key, @Nullable ByteSlice before, long amount) {
-        transaction.put(key, BankKeys.number(BankKeys.numberOf(before) + amount));
+            Transaction transaction, ByteSlice key, @Nullable ByteSlice before, long amount) {
+        transaction.statement().put(key, BankKeys.number(BankKeys.numberOf(before) + amount));
     }
 
-    private static void note(OldTransaction transaction, Transfer transfer) {
-        transaction.put(BankKeys.ledger(transfer.id()), transfer.entry());
+    private static void note(Transaction transaction, Transfer transfer) {
+        transaction.statement().put(BankKeys.ledger(transfer.id()), transfer.entry());
     }
 
-    private long totalByKey(OldTransaction transaction) {
+    private long totalByKey(Transaction transaction) {
         long total = 0;
         for (ByteSlice key : BankKeys.accounts()) {
-            total += BankKeys.numberOf(transaction.get(key));
+            total += BankKeys.numberOf(transaction.statement().get(key));
             node.env().tasks().sleepNanos(random.between(1, 5_000_000));
         }
         return total;
     }
 
-    private static long totalAtOnce(OldTransaction transaction) {
-        return transaction.getAll(BankKeys.accounts()).values().stream()
+    private static long totalAtOnce(Transaction transaction) {
+        return transaction.statement().get(BankKeys.accounts()).values().stream()
                 .mapToLong(BankKeys::numberOf)
                 .sum();
     }
 
-    private static long totalByScan(OldTransaction transaction) {
+    private static long totalByScan(Transaction transaction) {
         long total = 0;
-        try (Transaction.RowCursor rows = transaction.scan(BankKeys.accountRange(), false, 2)) {
+        try (Transaction.RowCursor rows =
+                transaction.statement().scan(BankKeys.accountRange(), false, 2)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 total += BankKeys.numberOf(row.value());
             }

@@ -12,11 +12,11 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.TransactionManager.Outcome;
@@ -66,8 +66,8 @@ final class BankClosing {
 
     private SortedMap<String, Transfer> ledger() {
         SortedMap<String, Transfer> ledger = new TreeMap<>();
-        OldTransaction transaction = begin();
-        try (Transaction.RowCursor rows = transaction.scan(BankKeys.LEDGER, false, 0)) {
+        Transaction transaction = begin();
+        try (Transaction.RowCursor rows = transaction.statement().scan(BankKeys.LEDGER, false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 String id = BankKeys.ledgerId(row.key());
                 ledger.put(id, Transfer.of(id, row.value()));
@@ -79,9 +79,11 @@ final class BankClosing {
 
     private SortedMap<Integer, Long> balances() {
         SortedMap<Integer, Long> balances = new TreeMap<>();
-        OldTransaction transaction = begin();
+        Transaction transaction = begin();
         for (int account = 0; account < BankKeys.ACCOUNTS; account++) {
-            balances.put(account, BankKeys.numberOf(transaction.get(BankKeys.account(account))));
+            balances.put(
+                    account,
+                    BankKeys.numberOf(transaction.statement().get(BankKeys.account(account))));
         }
         transaction.rollback();
         return balances;
@@ -90,7 +92,7 @@ final class BankClosing {
     private Optional<Outcome> outcome(String token) {
         while (true) {
             try {
-                Outcome outcome = node.transactions().outcome(token);
+                Outcome outcome = node.transactions().outcome(token, _ -> false);
                 if (outcome != Outcome.IN_PROGRESS) {
                     return Optional.of(outcome);
                 }
@@ -109,8 +111,8 @@ final class BankClosing {
     private void lockAll() {
         List<ByteSlice> keys = new ArrayList<>(BankKeys.accounts());
         keys.addAll(BankKeys.registers());
-        OldTransaction transaction = begin();
-        transaction.lock(keys, WaitPolicy.WAIT);
+        Transaction transaction = begin();
+        transaction.statement().lock(keys, RowLock.UPDATE, WaitPolicy.WAIT);
         transaction.rollback();
     }
 
@@ -150,8 +152,8 @@ final class BankClosing {
         return locks;
     }
 
-    private OldTransaction begin() {
-        OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+    private Transaction begin() {
+        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
         transaction.beginStatement();
         return transaction;
     }

@@ -10,7 +10,7 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 
 /// Splits the key space and fills the accounts, before any fault.
@@ -60,11 +60,14 @@ public final class BankOpening {
     }
 
     private void fill() {
-        OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
         transaction.beginStatement();
         BankKeys.accounts()
-                .forEach(key -> transaction.put(key, BankKeys.number(BankKeys.OPENING_BALANCE)));
-        transaction.endStatement();
+                .forEach(key ->
+                        transaction
+                                .statement()
+                                .put(key, BankKeys.number(BankKeys.OPENING_BALANCE)));
+        transaction.statement().checkWrites();
         transaction.commit(Timestamp.MAX);
     }
 }

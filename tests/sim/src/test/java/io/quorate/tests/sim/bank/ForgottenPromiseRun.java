@@ -8,7 +8,7 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
 
@@ -66,8 +66,8 @@ final class ForgottenPromiseRun implements AutoCloseable {
                         Statements.patiently(
                                 node.env(),
                                 () -> {
-                                    OldTransaction transaction = begin(node);
-                                    transaction.put(KEY, BankKeys.number(number));
+                                    Transaction transaction = begin(node);
+                                    transaction.statement().put(KEY, BankKeys.number(number));
                                     transaction.commit(Timestamp.MAX);
                                 }));
     }
@@ -77,15 +77,15 @@ final class ForgottenPromiseRun implements AutoCloseable {
         return world.call(
                 node.env(),
                 () -> {
-                    OldTransaction transaction = begin(node);
-                    long number = BankKeys.numberOf(transaction.get(KEY));
+                    Transaction transaction = begin(node);
+                    long number = BankKeys.numberOf(transaction.statement().get(KEY));
                     transaction.rollback();
                     return number;
                 });
     }
 
-    private static OldTransaction begin(Cluster.Node node) {
-        OldTransaction transaction = node.transactions().begin(Statements.AUTOCOMMIT);
+    private static Transaction begin(Cluster.Node node) {
+        Transaction transaction = node.transactions().begin(Statements.AUTOCOMMIT);
         transaction.beginStatement();
         return transaction;
     }

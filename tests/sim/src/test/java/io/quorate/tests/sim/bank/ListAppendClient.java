@@ -15,7 +15,7 @@ import io.quorate.sim.check.Transaction.Step;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -64,7 +64,7 @@ final class ListAppendClient {
         List<Step> steps = new ArrayList<>();
         int place = history.transactions.size();
         history.transactions.add(entry(Outcome.ABORTED, steps, calledAt));
-        OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
         Outcome outcome = Outcome.COMMITTED;
         try {
             int first = random.nextInt(LISTS);
@@ -84,17 +84,17 @@ final class ListAppendClient {
         return outcome == Outcome.COMMITTED;
     }
 
-    private void visit(OldTransaction transaction, long list, boolean appends, List<Step> steps) {
+    private void visit(Transaction transaction, long list, boolean appends, List<Step> steps) {
         transaction.beginStatement();
-        ByteSlice stored = transaction.get(key(list));
+        ByteSlice stored = transaction.statement().get(key(list));
         String text = stored == null ? "" : stored.toUtf8();
         steps.add(new Read(list, text.lines().map(Long::valueOf).toList()));
         if (appends) {
             long value = ++history.lastValue;
             steps.add(new Append(list, value));
-            transaction.put(key(list), ByteSlice.utf8(text + value + "\n"));
+            transaction.statement().put(key(list), ByteSlice.utf8(text + value + "\n"));
         }
-        transaction.endStatement();
+        transaction.statement().checkWrites();
     }
 
     private io.quorate.sim.check.Transaction entry(

@@ -19,7 +19,6 @@ import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
 import io.quorate.tests.sim.slices.MovingSlices;
 import io.quorate.tests.sim.slices.SliceChanges;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
@@ -134,10 +133,10 @@ final class SqlRun implements AutoCloseable {
     /// What the keys of rows begin with, for each table and index that has some.
     private static Set<ByteSlice> storages(Cluster.Node node) {
         Set<ByteSlice> found = new TreeSet<>();
-        OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
         transaction.beginStatement();
         try (Transaction.RowCursor rows =
-                transaction.scan(KeyRange.prefix(ByteSlice.utf8("t")), false, 0)) {
+                transaction.statement().scan(KeyRange.prefix(ByteSlice.utf8("t")), false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 found.add(row.key().slice(0, STORAGE_BYTES));
             }

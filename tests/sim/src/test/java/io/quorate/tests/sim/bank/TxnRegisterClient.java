@@ -2,14 +2,15 @@ package io.quorate.tests.sim.bank;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RowLock;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.sim.check.RegisterAction;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import java.util.List;
 
 /// Uses registers through transactions of one key each, on one node during one of its lives.
@@ -39,7 +40,7 @@ final class TxnRegisterClient {
         int register = random.nextInt(BankKeys.REGISTERS);
         ByteSlice key = BankKeys.register(register);
         RegisterHistory.Call call = history.call(number, register, world.nowNanos());
-        OldTransaction transaction =
+        Transaction transaction =
                 node.transactions()
                         .begin(Statements.KINDS.get(random.nextInt(Statements.KINDS.size())));
         try {
@@ -59,25 +60,25 @@ final class TxnRegisterClient {
         }
     }
 
-    private void read(OldTransaction transaction, ByteSlice key, RegisterHistory.Call call) {
+    private void read(Transaction transaction, ByteSlice key, RegisterHistory.Call call) {
         transaction.setFollowerReads(random.chance(0.5));
         transaction.beginStatement();
-        long seen = BankKeys.numberOf(transaction.get(key));
+        long seen = BankKeys.numberOf(transaction.statement().get(key));
         transaction.rollback();
         lastSeen = seen;
         history.done(call, new RegisterAction.Read(seen), world.nowNanos());
     }
 
-    private void write(OldTransaction transaction, ByteSlice key, RegisterHistory.Call call) {
+    private void write(Transaction transaction, ByteSlice key, RegisterHistory.Call call) {
         RegisterAction write = new RegisterAction.Write(call.id());
         history.tries(call, write);
-        Statements.run(transaction, () -> transaction.put(key, BankKeys.number(call.id())));
+        Statements.run(
+                transaction, () -> transaction.statement().put(key, BankKeys.number(call.id())));
         transaction.commit(Timestamp.MAX);
         history.done(call, write, world.nowNanos());
     }
 
-    private void compareAndSet(
-            OldTransaction transaction, ByteSlice key, RegisterHistory.Call call) {
+    private void compareAndSet(Transaction transaction, ByteSlice key, RegisterHistory.Call call) {
         long expected = lastSeen;
         history.tries(call, new RegisterAction.CompareAndSet(expected, call.id(), null));
         boolean[] succeeds = new boolean[1];
@@ -85,11 +86,15 @@ final class TxnRegisterClient {
                 transaction,
                 () -> {
                     ByteSlice value =
-                            transaction.lock(List.of(key), WaitPolicy.WAIT).getFirst().value();
+                            transaction
+                                    .statement()
+                                    .lock(List.of(key), RowLock.UPDATE, WaitPolicy.WAIT)
+                                    .getFirst()
+                                    .value();
                     lastSeen = BankKeys.numberOf(value);
                     succeeds[0] = lastSeen == expected;
                     if (succeeds[0]) {
-                        transaction.put(key, BankKeys.number(call.id()));
+                        transaction.statement().put(key, BankKeys.number(call.id()));
                     }
                 });
         transaction.commit(Timestamp.MAX);

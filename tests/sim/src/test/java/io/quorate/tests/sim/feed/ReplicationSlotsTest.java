@@ -22,9 +22,7 @@ import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Gateways;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.internal.Transaction;
-import io.quorate.txn.internal.TransactionManager;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -382,8 +380,7 @@ class ReplicationSlotsTest {
     }
 
     private SlotStore slots() {
-        return gateways.call(
-                random, (node, _) -> new SlotStore(new TransactionManager(node.transactions())));
+        return gateways.call(random, (node, _) -> new SlotStore(node.transactions()));
     }
 
     @Test
@@ -623,9 +620,10 @@ class ReplicationSlotsTest {
         return gateways.call(
                 random,
                 (node, _) -> {
-                    OldTransaction reader = node.transactions().readAt(node.tso().oracle().next());
+                    Transaction reader = node.transactions().readAt(node.tso().oracle().next());
                     try (Transaction.RowCursor rows =
-                            reader.scan(KeyRange.prefix(ByteSlice.utf8(prefix)), false, 1)) {
+                            reader.statement()
+                                    .scan(KeyRange.prefix(ByteSlice.utf8(prefix)), false, 1)) {
                         return rows.next() != null;
                     } finally {
                         reader.rollback();

@@ -12,7 +12,6 @@ import io.quorate.sql.feed.PgOutputReader;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.schema.Gateways;
-import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -286,9 +285,7 @@ class SubscriptionRulesTest {
             String worker = text(target, "SELECT pid FROM pg_stat_subscription");
             long oid = Long.parseLong(text(target, "SELECT oid FROM pg_subscription"));
             SubscriptionRows.call(
-                    new TransactionManager(node.transactions()),
-                    oid,
-                    rows -> rows.claim(Integer.parseInt(worker)));
+                    node.transactions(), oid, rows -> rows.claim(Integer.parseInt(worker)));
             source.execute("INSERT INTO t VALUES (1)");
             awaitApplied(source, target);
             assertThat(text(target, "SELECT pid FROM pg_stat_subscription")).isNotEqualTo(worker);

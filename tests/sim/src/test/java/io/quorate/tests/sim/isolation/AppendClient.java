@@ -19,7 +19,6 @@ import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.Transaction;
@@ -68,7 +67,7 @@ record AppendClient(
         int place = history.transactions.size();
         history.transactions.add(entry(Outcome.ABORTED, steps, calledAt));
         LockMode mode = random.chance(0.5) ? LockMode.PESSIMISTIC : LockMode.OPTIMISTIC;
-        OldTransaction transaction =
+        Transaction transaction =
                 node.transactions()
                         .begin(
                                 new TransactionOptions(
@@ -79,7 +78,7 @@ record AppendClient(
             for (int left = 1 + random.nextInt(4); left > 0; left--) {
                 transaction.beginStatement();
                 step(transaction, random.nextInt(LISTS), steps);
-                transaction.endStatement();
+                transaction.statement().checkWrites();
                 node.env().tasks().sleepNanos(random.between(1, 20_000_000));
             }
             history.transactions.set(place, entry(Outcome.UNKNOWN, steps, calledAt));
@@ -95,10 +94,10 @@ record AppendClient(
         return outcome == Outcome.COMMITTED;
     }
 
-    private void step(OldTransaction transaction, int list, List<Step> steps) {
+    private void step(Transaction transaction, int list, List<Step> steps) {
         ByteSlice key = history.key(list);
         switch (random.nextInt(8)) {
-            case 0, 1 -> steps.add(read(list, transaction.get(key)));
+            case 0, 1 -> steps.add(read(list, transaction.statement().get(key)));
             case 2 -> scan(transaction, list, Math.min(LISTS, list + 1 + random.nextInt(3)), steps);
             case 3 -> {
                 int savepoint = transaction.savepoint();
@@ -106,6 +105,7 @@ record AppendClient(
                         read(
                                 list,
                                 transaction
+                                        .statement()
                                         .lock(List.of(key), RowLock.SHARE, WaitPolicy.WAIT)
                                         .getFirst()
                                         .value()));
@@ -116,28 +116,34 @@ record AppendClient(
             default -> {
                 ByteSlice stored =
                         transaction.isOptimistic()
-                                ? transaction.get(key)
+                                ? transaction.statement().get(key)
                                 : transaction
+                                        .statement()
                                         .lock(List.of(key), RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT)
                                         .getFirst()
                                         .value();
                 long value = ++history.lastValue;
                 steps.add(read(list, stored));
                 steps.add(new Append(list, value));
-                transaction.put(
-                        key,
-                        ByteSlice.utf8((stored == null ? "" : stored.toUtf8()) + value + "\n"));
+                transaction
+                        .statement()
+                        .put(
+                                key,
+                                ByteSlice.utf8(
+                                        (stored == null ? "" : stored.toUtf8()) + value + "\n"));
             }
         }
     }
 
-    private void scan(OldTransaction transaction, int from, int to, List<Step> steps) {
+    private void scan(Transaction transaction, int from, int to, List<Step> steps) {
         Map<ByteSlice, ByteSlice> found = new TreeMap<>();
         try (Transaction.RowCursor rows =
-                transaction.scan(
-                        new KeyRange(history.key(from), history.key(to)),
-                        random.chance(0.5),
-                        1 + random.nextInt(3))) {
+                transaction
+                        .statement()
+                        .scan(
+                                new KeyRange(history.key(from), history.key(to)),
+                                random.chance(0.5),
+                                1 + random.nextInt(3))) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 found.put(row.key(), row.value());
             }

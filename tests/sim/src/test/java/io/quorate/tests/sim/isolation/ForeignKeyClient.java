@@ -11,7 +11,6 @@ import io.quorate.sim.SimRandom;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
@@ -30,7 +29,7 @@ record ForeignKeyClient(Cluster.Node node, SimRandom random) {
 
     /// One transaction; true if it committed.
     boolean operate() {
-        OldTransaction transaction =
+        Transaction transaction =
                 node.transactions()
                         .begin(Statements.KINDS.get(random.nextInt(Statements.KINDS.size())));
         int number = random.nextInt(PARENTS);
@@ -56,29 +55,36 @@ record ForeignKeyClient(Cluster.Node node, SimRandom random) {
         }
     }
 
-    private void change(
-            OldTransaction transaction, int kind, ByteSlice parent, ByteSlice children) {
+    private void change(Transaction transaction, int kind, ByteSlice parent, ByteSlice children) {
         List<ByteSlice> found = keys(transaction, children);
-        assertThat(found.isEmpty() || transaction.get(parent) != null)
+        assertThat(found.isEmpty() || transaction.statement().get(parent) != null)
                 .as("the parent of %s", found)
                 .isTrue();
         RowLock mode =
                 kind < 3 ? RowLock.KEY_SHARE : kind < 5 ? RowLock.NO_KEY_UPDATE : RowLock.UPDATE;
         boolean exists =
-                transaction.lock(List.of(parent), mode, WaitPolicy.WAIT).getFirst().value() != null;
+                transaction
+                                .statement()
+                                .lock(List.of(parent), mode, WaitPolicy.WAIT)
+                                .getFirst()
+                                .value()
+                        != null;
         if (mode == RowLock.NO_KEY_UPDATE) {
-            transaction.put(parent, ROW);
+            transaction.statement().put(parent, ROW);
         } else if (mode == RowLock.UPDATE) {
-            transaction.delete(parent);
-            found.forEach(transaction::delete);
+            transaction.statement().delete(parent);
+            found.forEach(transaction.statement()::delete);
         } else if (exists) {
-            transaction.put(children.concat(ByteSlice.utf8(transaction.start().toString())), ROW);
+            transaction
+                    .statement()
+                    .put(children.concat(ByteSlice.utf8(transaction.start().toString())), ROW);
         }
     }
 
-    private static List<ByteSlice> keys(OldTransaction transaction, ByteSlice prefix) {
+    private static List<ByteSlice> keys(Transaction transaction, ByteSlice prefix) {
         List<ByteSlice> keys = new ArrayList<>();
-        try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(prefix), false, 0)) {
+        try (Transaction.RowCursor rows =
+                transaction.statement().scan(KeyRange.prefix(prefix), false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 keys.add(row.key());
             }

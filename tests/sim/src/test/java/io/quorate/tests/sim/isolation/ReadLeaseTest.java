@@ -56,7 +56,7 @@ class ReadLeaseTest {
         world.run(
                 node.env(),
                 () -> {
-                    Transaction writer = Transaction.of(node.transactions().begin(OPTIONS));
+                    Transaction writer = node.transactions().begin(OPTIONS);
                     writer.statement().put(KEY, ByteSlice.utf8(value));
                     writer.commit(Timestamp.MAX);
                 });
@@ -67,7 +67,7 @@ class ReadLeaseTest {
         return world.call(
                 node.env(),
                 () -> {
-                    Transaction reader = Transaction.of(node.transactions().begin(OPTIONS));
+                    Transaction reader = node.transactions().begin(OPTIONS);
                     try {
                         reader.statement().chooseNewest(KEY, null);
                         return reader.statement().get(KEY).toUtf8();

@@ -164,7 +164,7 @@ class SpareStartsSimTest {
         }
 
         private boolean increment(Cluster.Node node) {
-            Transaction transaction = Transaction.of(node.transactions().begin(OPTIONS));
+            Transaction transaction = node.transactions().begin(OPTIONS);
             transaction.acceptSpareStart();
             Timestamp seen = node.tso().oracle().lastSeen();
             try {

@@ -16,10 +16,8 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.Transaction;
-import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -88,7 +86,7 @@ final class AnalyzeJobTest {
                         node.env(),
                         cluster.jobs(1),
                         node.router(),
-                        new TransactionManager(node.transactions()),
+                        node.transactions(),
                         Functions.builtin(),
                         limits);
         List<ColumnSource> columns =
@@ -105,7 +103,7 @@ final class AnalyzeJobTest {
         return cluster.scenario.world.call(
                 node.env(),
                 () -> {
-                    OldTransaction reader =
+                    Transaction reader =
                             node.transactions()
                                     .begin(
                                             new TransactionOptions(
@@ -123,7 +121,7 @@ final class AnalyzeJobTest {
                                                         job,
                                                         fragment,
                                                         KeyRange.prefix(Keys.ROWS),
-                                                        Transaction.of(reader)));
+                                                        reader));
                     } finally {
                         reader.rollback();
                     }

@@ -458,26 +458,17 @@ class ForwardingFaultsTest {
         assertThat(lock(gateway, root, SECOND)).isEmpty();
 
         world.run(cluster.node(leader).env(), leaf::abandon);
-        assertThat(
-                        lock(
-                                third,
-                                Transaction.of(cluster.node(third).transactions().begin(LOCKING)),
-                                SECOND))
+        assertThat(lock(third, cluster.node(third).transactions().begin(LOCKING), SECOND))
                 .isEqualTo("55P03");
     }
 
     @Test
     void anAbandonedLeafReleasesTheLocksOfAStartThatItDrew() {
-        LeafTransactions.Leaf leaf =
-                leafOf(Transaction.of(cluster.node(gateway).transactions().begin(LOCKING)));
+        LeafTransactions.Leaf leaf = leafOf(cluster.node(gateway).transactions().begin(LOCKING));
         assertThat(lock(leader, leaf.transaction(), SECOND)).isEmpty();
 
         world.run(cluster.node(leader).env(), leaf::abandon);
-        assertThat(
-                        lock(
-                                third,
-                                Transaction.of(cluster.node(third).transactions().begin(LOCKING)),
-                                SECOND))
+        assertThat(lock(third, cluster.node(third).transactions().begin(LOCKING), SECOND))
                 .isEmpty();
     }
 
@@ -654,7 +645,7 @@ class ForwardingFaultsTest {
     }
 
     private Transaction beginWithLock() {
-        Transaction root = Transaction.of(cluster.node(gateway).transactions().begin(LOCKING));
+        Transaction root = cluster.node(gateway).transactions().begin(LOCKING);
         assertThat(lock(gateway, root, FIRST)).isEmpty();
         return root;
     }

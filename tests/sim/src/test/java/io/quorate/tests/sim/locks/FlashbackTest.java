@@ -9,7 +9,6 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.ShopSchema;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
@@ -455,8 +454,8 @@ class FlashbackTest {
         return database.world.call(
                 node.env(),
                 () -> {
-                    OldTransaction reader = node.transactions().readAt(node.tso().oracle().next());
-                    try (Transaction.RowCursor cursor = reader.scan(TABLES, false, 0)) {
+                    Transaction reader = node.transactions().readAt(node.tso().oracle().next());
+                    try (Transaction.RowCursor cursor = reader.statement().scan(TABLES, false, 0)) {
                         return Stream.generate(cursor::next).takeWhile(Objects::nonNull).count();
                     } finally {
                         reader.rollback();

@@ -9,7 +9,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.sim.LinkQuality;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -140,8 +140,12 @@ class NotificationFaultsTest {
         return database.world.call(
                 node.env(),
                 () -> {
-                    OldTransaction reading = node.transactions().readAt(node.tso().oracle().next());
-                    return reading.scanEach(List.of(STORED), 1_000).getFirst().stream()
+                    Transaction reading = node.transactions().readAt(node.tso().oracle().next());
+                    return reading
+                            .statement()
+                            .scan(List.of(STORED), 1_000, Transaction.SCAN_EACH_BYTES_MAX)
+                            .getFirst()
+                            .stream()
                             .map(row -> row.key())
                             .toList();
                 });

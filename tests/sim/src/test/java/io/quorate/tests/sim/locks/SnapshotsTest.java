@@ -132,7 +132,11 @@ class SnapshotsTest {
         ByteSlice behindAllTables = ByteSlice.utf8("~");
         database.world.run(
                 node.env(),
-                () -> node.transactions().readAt(new Timestamp(soon)).get(behindAllTables));
+                () ->
+                        node.transactions()
+                                .readAt(new Timestamp(soon))
+                                .statement()
+                                .get(behindAllTables));
         assertThat(seesItsOwnCommit()).as("after a read that bypassed the check").isFalse();
     }
 

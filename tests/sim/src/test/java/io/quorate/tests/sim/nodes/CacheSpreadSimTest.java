@@ -13,7 +13,7 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.bank.BankOpening;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,10 +90,10 @@ class CacheSpreadSimTest {
     }
 
     private static void fill(Cluster.Node node) {
-        OldTransaction writer = node.transactions().begin(Statements.AUTOCOMMIT);
+        Transaction writer = node.transactions().begin(Statements.AUTOCOMMIT);
         for (int row = 0; row < ROWS; row++) {
             ByteSlice key = key(row);
-            Statements.run(writer, () -> writer.put(key, ByteSlice.utf8("value")));
+            Statements.run(writer, () -> writer.statement().put(key, ByteSlice.utf8("value")));
         }
         writer.commit(Timestamp.MAX);
         for (int row = 0; row < ROWS; row += ROWS / REGIONS) {
@@ -111,9 +111,9 @@ class CacheSpreadSimTest {
 
     private void readRows(Cluster.Node node) {
         while (!areClientsStopped) {
-            OldTransaction reader = node.transactions().begin(Statements.SNAPSHOT);
+            Transaction reader = node.transactions().begin(Statements.SNAPSHOT);
             ByteSlice key = key(random.nextInt(ROWS));
-            Statements.run(reader, () -> assertThat(reader.get(key)).isNotNull());
+            Statements.run(reader, () -> assertThat(reader.statement().get(key)).isNotNull());
             reader.rollback();
             node.env().tasks().sleepNanos(THINK_NANOS);
         }

@@ -21,7 +21,7 @@ import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.bank.BankKeys;
 import io.quorate.tests.sim.bank.BankOpening;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -160,10 +160,12 @@ final class LoadedCluster implements AutoCloseable {
         world.run(
                 node.env(),
                 () -> {
-                    OldTransaction reader = node.transactions().begin(Statements.SNAPSHOT);
+                    Transaction reader = node.transactions().begin(Statements.SNAPSHOT);
                     Statements.run(
                             reader,
-                            () -> assertThat(keys).allMatch(key -> reader.get(key) != null));
+                            () ->
+                                    assertThat(keys)
+                                            .allMatch(key -> reader.statement().get(key) != null));
                     reader.rollback();
                 });
     }
@@ -208,7 +210,7 @@ final class LoadedCluster implements AutoCloseable {
     }
 
     private void insert(Cluster.Node node, ByteSlice key) {
-        OldTransaction transaction = node.transactions().begin(Statements.AUTOCOMMIT);
+        Transaction transaction = node.transactions().begin(Statements.AUTOCOMMIT);
         try {
             if (limit == Limit.CPU) {
                 NodeId leader =
@@ -220,7 +222,7 @@ final class LoadedCluster implements AutoCloseable {
                         .processor()
                         .compute(node.env(), rowNanos);
             }
-            Statements.run(transaction, () -> transaction.put(key, BankKeys.number(1)));
+            Statements.run(transaction, () -> transaction.statement().put(key, BankKeys.number(1)));
             transaction.commit(Timestamp.MAX);
             committed.add(key);
         } catch (QuorateException error) {

@@ -8,11 +8,9 @@ import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.monitor.Overview;
 import io.quorate.sql.QuorateSql;
 import io.quorate.tests.sim.Cluster;
-import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
-import io.quorate.txn.api.OldTransactionManager;
-import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.internal.TransactionManager.Outcome;
+import io.quorate.txn.internal.TransactionManager;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -82,28 +80,23 @@ class NodeMonitorSimTest extends SqlOnNodes {
     }
 
     /// Transactions that wait before they begin, as on an overloaded node with fast disks and links.
-    private OldTransactionManager delayed(AtomicLong seconds) {
+    private TransactionManager delayed(AtomicLong seconds) {
         Cluster.Node node = cluster.node(WATCHER);
-        return new OldTransactionManager() {
-            @Override
-            public OldTransaction begin(TransactionOptions options) {
-                node.env().tasks().sleepNanos(Duration.ofSeconds(seconds.get()).toNanos());
-                return node.transactions().begin(options);
-            }
-
-            @Override
-            public OldTransaction readAt(Timestamp snapshot) {
-                return node.transactions().readAt(snapshot);
-            }
-
-            @Override
-            public Outcome outcome(String token) {
-                return node.transactions().outcome(token);
-            }
-        };
+        InvocationHandler delaying =
+                (_, method, arguments) -> {
+                    if (method.getName().equals("begin")) {
+                        node.env().tasks().sleepNanos(Duration.ofSeconds(seconds.get()).toNanos());
+                    }
+                    return method.invoke(node.transactions(), arguments);
+                };
+        return (TransactionManager)
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {TransactionManager.class},
+                        delaying);
     }
 
-    private NodeMonitor startMonitor(OldTransactionManager transactions) {
+    private NodeMonitor startMonitor(TransactionManager transactions) {
         Cluster.Node node = cluster.node(WATCHER);
         QuorateSql engine = engines.of(WATCHER);
         return world.call(

@@ -17,7 +17,7 @@ import io.quorate.tests.sim.locks.SimulatedDatabase;
 import io.quorate.tests.sim.slices.GroupLayout;
 import io.quorate.tests.sim.slices.MovingSlices;
 import io.quorate.tests.sim.slices.SliceChanges;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -101,13 +101,14 @@ final class SlicedCluster {
         }
         ByteSlice value =
                 KeyParts.of(SqlType.INT8, ColumnOrder.ASCENDING, 1L + random.nextInt(KEYS));
-        OldTransaction reader = node.transactions().begin(Statements.SNAPSHOT);
+        Transaction reader = node.transactions().begin(Statements.SNAPSHOT);
         try {
             Statements.run(
                     reader,
                     () ->
                             IntStream.range(0, group.members().size())
-                                    .forEach(member -> reader.get(group.keyOf(member, value))));
+                                    .forEach(member ->
+                                            reader.statement().get(group.keyOf(member, value))));
             return true;
         } catch (QuorateException error) {
             Statements.checkAborted(error);

@@ -17,7 +17,6 @@ import io.quorate.tests.sim.schema.Scenario.Connection;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
@@ -125,7 +124,7 @@ final class NarrowColumnsTest {
         scenario.world.call(
                 node.env(),
                 () -> {
-                    OldTransaction raw =
+                    Transaction raw =
                             node.transactions()
                                     .begin(
                                             new TransactionOptions(
@@ -136,10 +135,12 @@ final class NarrowColumnsTest {
                                                     0));
                     List<KeyValue> tables = new ArrayList<>();
                     try (Transaction.RowCursor rows =
-                            raw.scan(
-                                    new KeyRange(ByteSlice.utf8("mt"), ByteSlice.utf8("mu")),
-                                    false,
-                                    0)) {
+                            raw.statement()
+                                    .scan(
+                                            new KeyRange(
+                                                    ByteSlice.utf8("mt"), ByteSlice.utf8("mu")),
+                                            false,
+                                            0)) {
                         for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                             tables.add(row);
                         }
@@ -148,15 +149,16 @@ final class NarrowColumnsTest {
                         TableDescriptor table = DescriptorCodec.readTable(row.value());
                         List<ColumnDescriptor> columns =
                                 table.columns().stream().map(NarrowColumnsTest::narrowed).toList();
-                        raw.put(
-                                row.key(),
-                                DescriptorCodec.write(
-                                        RecordCopy.of(table)
-                                                .set(TableDescriptor::columns)
-                                                .to(columns)
-                                                .set(TableDescriptor::modifiersChecked)
-                                                .to(false)
-                                                .build()));
+                        raw.statement()
+                                .put(
+                                        row.key(),
+                                        DescriptorCodec.write(
+                                                RecordCopy.of(table)
+                                                        .set(TableDescriptor::columns)
+                                                        .to(columns)
+                                                        .set(TableDescriptor::modifiersChecked)
+                                                        .to(false)
+                                                        .build()));
                     }
                     raw.commit(Timestamp.MAX);
                     return true;

@@ -19,7 +19,6 @@ import io.quorate.sql.script.OldData;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.Arrays;
@@ -155,8 +154,9 @@ public final class Scenario implements AutoCloseable {
         return world.call(
                 node.env(),
                 () -> {
-                    OldTransaction reader = node.transactions().readAt(node.tso().oracle().next());
-                    try (Transaction.RowCursor rows = reader.scan(KeyRange.ALL, false, 0)) {
+                    Transaction reader = node.transactions().readAt(node.tso().oracle().next());
+                    try (Transaction.RowCursor rows =
+                            reader.statement().scan(KeyRange.ALL, false, 0)) {
                         ByteSlice key = rows.next().key();
                         while (!key.toString().contains(ByteSlice.utf8(text).toString())) {
                             key = rows.next().key();

@@ -378,15 +378,10 @@ final class UnreadVersionsTest {
     }
 
     private static Transaction begin(Cluster.Node node) {
-        return Transaction.of(
-                node.transactions()
-                        .begin(
-                                new TransactionOptions(
-                                        Isolation.READ_COMMITTED,
-                                        LockMode.OPTIMISTIC,
-                                        false,
-                                        false,
-                                        0)));
+        return node.transactions()
+                .begin(
+                        new TransactionOptions(
+                                Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0));
     }
 
     private static long versionIn(Transaction transaction) {

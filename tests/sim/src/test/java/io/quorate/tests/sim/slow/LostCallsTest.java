@@ -7,12 +7,13 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.metrics.Slowness;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -54,9 +55,14 @@ class LostCallsTest {
         world.run(
                 gateway.env(),
                 () -> {
-                    OldTransaction transaction = withSnapshot(gateway);
+                    Transaction transaction = withSnapshot(gateway);
 
-                    assertLossCosts(TRY, () -> transaction.lock(List.of(KEY), WaitPolicy.WAIT));
+                    assertLossCosts(
+                            TRY,
+                            () ->
+                                    transaction
+                                            .statement()
+                                            .lock(List.of(KEY), RowLock.UPDATE, WaitPolicy.WAIT));
                 });
     }
 
@@ -78,20 +84,20 @@ class LostCallsTest {
         world.run(
                 gateway.env(),
                 () -> {
-                    OldTransaction transaction = withSnapshot(gateway);
-                    transaction.endStatement();
+                    Transaction transaction = withSnapshot(gateway);
+                    transaction.statement().checkWrites();
                     transaction.setFollowerReads(true);
                     transaction.beginStatement();
 
-                    assertLossCosts(SLACK.plusMillis(500), () -> transaction.get(KEY));
+                    assertLossCosts(SLACK.plusMillis(500), () -> transaction.statement().get(KEY));
                 });
     }
 
     /// A transaction in a statement, whose node knows the leader.
-    private static OldTransaction withSnapshot(Cluster.Node node) {
-        OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+    private static Transaction withSnapshot(Cluster.Node node) {
+        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
         transaction.beginStatement();
-        assertThat(transaction.get(KEY.successor())).isNull();
+        assertThat(transaction.statement().get(KEY.successor())).isNull();
         return transaction;
     }
 

@@ -21,7 +21,7 @@ import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
+import io.quorate.txn.internal.Transaction;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -148,15 +148,15 @@ final class CountedStores implements AutoCloseable {
     }
 
     /// Commits a transaction below the SQL layer.
-    void write(Consumer<OldTransaction> writes) {
+    void write(Consumer<Transaction> writes) {
         Cluster.Node node = cluster.node(new NodeId(1));
         world.run(
                 node.env(),
                 () -> {
-                    OldTransaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+                    Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
                     transaction.beginStatement();
                     writes.accept(transaction);
-                    transaction.endStatement();
+                    transaction.statement().checkWrites();
                     transaction.commit(Timestamp.MAX);
                 });
     }

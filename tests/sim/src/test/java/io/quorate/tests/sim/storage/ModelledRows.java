@@ -8,6 +8,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.sim.SimRandom;
@@ -15,7 +16,6 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
@@ -165,19 +165,20 @@ final class ModelledRows {
         SortedMap<ByteSlice, ByteSlice> read =
                 attempt(node -> {
                     SortedMap<ByteSlice, ByteSlice> found = new TreeMap<>();
-                    OldTransaction reader =
+                    Transaction reader =
                             node.transactions().beginAt(Statements.SNAPSHOT, state.at());
                     try {
                         reader.beginStatement();
                         try (Transaction.RowCursor cursor =
-                                reader.scan(range, random.chance(0.5), 100)) {
+                                reader.statement().scan(range, random.chance(0.5), 100)) {
                             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                                 found.put(row.key(), row.value());
                             }
                         }
                         for (int i = 0; i < 4; i++) {
                             ByteSlice key = anyKey();
-                            assertThat(reader.get(key)).isEqualTo(state.rows().get(key));
+                            assertThat(reader.statement().get(key))
+                                    .isEqualTo(state.rows().get(key));
                         }
                     } finally {
                         reader.rollback();
@@ -226,7 +227,7 @@ final class ModelledRows {
         Timestamp commit =
                 retry(node -> {
                     attempts.incrementAndGet();
-                    OldTransaction writer =
+                    Transaction writer =
                             node.transactions()
                                     .begin(
                                             Statements.KINDS.get(
@@ -236,12 +237,13 @@ final class ModelledRows {
                                 writer,
                                 () -> {
                                     if (!locked.isEmpty()) {
-                                        writer.lock(locked, WaitPolicy.WAIT);
+                                        writer.statement()
+                                                .lock(locked, RowLock.UPDATE, WaitPolicy.WAIT);
                                     }
                                     writes.forEach((key, value) ->
                                             value.ifPresentOrElse(
-                                                    row -> writer.put(key, row),
-                                                    () -> writer.delete(key)));
+                                                    row -> writer.statement().put(key, row),
+                                                    () -> writer.statement().delete(key)));
                                 });
                         return writer.commit(Timestamp.MAX);
                     } catch (QuorateException error) {

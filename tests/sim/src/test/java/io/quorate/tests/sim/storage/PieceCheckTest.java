@@ -8,7 +8,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.internal.AttachedKeys;
 import io.quorate.sql.row.Keys;
-import io.quorate.txn.internal.Transaction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +27,7 @@ final class PieceCheckTest {
                     "CREATE TABLE t (id int PRIMARY KEY, v text); INSERT INTO t VALUES (7, repeat('long', 100000))");
             List<ByteSlice> keys = new ArrayList<>();
             stores.write(raw ->
-                    Transaction.of(raw)
-                            .statement()
+                    raw.statement()
                             .scanWithAttached(
                                     KeyRange.prefix(Keys.ROWS), (key, _) -> keys.add(key)));
             keys.removeIf(key -> !AttachedKeys.isAttached(key));
@@ -39,12 +37,12 @@ final class PieceCheckTest {
                     AttachedKeys.of(
                             AttachedKeys.ownerOf(keys.getFirst()),
                             ByteSlice.wrap(new byte[AttachedKeys.NAME_BYTES]));
-            stores.write(raw -> raw.put(orphan, ByteSlice.of(0, 1)));
+            stores.write(raw -> raw.statement().put(orphan, ByteSlice.of(0, 1)));
             assertThat(errorOf(stores, client, CHECK)).contains("belongs to no row");
-            stores.write(raw -> raw.delete(orphan));
+            stores.write(raw -> raw.statement().delete(orphan));
             assertThat(errorOf(stores, client, CHECK)).isEmpty();
 
-            stores.write(raw -> raw.delete(keys.getLast()));
+            stores.write(raw -> raw.statement().delete(keys.getLast()));
             assertThat(errorOf(stores, client, CHECK)).contains("is missing");
             stores.run(client, "DELETE FROM t");
             assertThat(errorOf(stores, client, CHECK)).isEmpty();

@@ -108,7 +108,7 @@ final class SweepPaceTest {
         engines.start(node);
         node.transactions()
                 .collectGarbage(
-                        Cluster.NODES,
+                        () -> Cluster.NODES,
                         new GarbageConfig(WINDOW_SECONDS * 1_000L, 2_000_000_000L),
                         Graveyard.NONE);
     }

@@ -9,12 +9,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 
-/// The SQL engine over a sorted map: no regions, no Raft, no disk.
+/// A [LoneNode] behind a server.
 public final class MemoryDatabase implements Database {
+    private final LoneNode node = new LoneNode();
     private final PgServer server;
 
     public MemoryDatabase() {
-        LoneNode node = new LoneNode();
         Env env =
                 MachineEnv.of(
                         new NodeId(1),
@@ -38,5 +38,6 @@ public final class MemoryDatabase implements Database {
     @Override
     public void close() {
         server.close();
+        node.close();
     }
 }

@@ -19,7 +19,6 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import java.util.Objects;
@@ -113,7 +112,7 @@ final class EntrySizeTest {
                                         ColumnOrder.ASCENDING,
                                         "x".repeat(KEY_BYTES_MAX)));
         commit(raw -> {
-            raw.put(longer, Objects.requireNonNull(raw.get(key)));
+            raw.statement().put(longer, Objects.requireNonNull(raw.statement().get(key)));
             return true;
         });
         client.run("CREATE INDEX ON k (abs(n)); UPDATE k SET n = 1");
@@ -141,9 +140,9 @@ final class EntrySizeTest {
         KeyValue row =
                 commit(raw -> {
                     try (Transaction.RowCursor rows =
-                            raw.scan(KeyRange.prefix(Keys.ROWS), false, 0)) {
+                            raw.statement().scan(KeyRange.prefix(Keys.ROWS), false, 0)) {
                         KeyValue first = rows.next();
-                        raw.delete(first.key());
+                        raw.statement().delete(first.key());
                         return first;
                     }
                 });
@@ -159,20 +158,20 @@ final class EntrySizeTest {
         page.add(key, ByteSlice.of(1));
         boolean isLoaded =
                 commit(raw -> {
-                    raw.put(row.key(), row.value());
+                    raw.statement().put(row.key(), row.value());
                     return node().transactions().loader().load(page.take()) == null;
                 });
         assertThat(isLoaded).isTrue();
     }
 
-    private <T> T commit(Function<OldTransaction, T> work) {
+    private <T> T commit(Function<Transaction, T> work) {
         return cluster.world.call(
                 node().env(),
                 () -> {
-                    OldTransaction raw = node().transactions().begin(Statements.SNAPSHOT);
+                    Transaction raw = node().transactions().begin(Statements.SNAPSHOT);
                     raw.beginStatement();
                     T result = work.apply(raw);
-                    raw.endStatement();
+                    raw.statement().checkWrites();
                     raw.commit(Timestamp.MAX);
                     return result;
                 });

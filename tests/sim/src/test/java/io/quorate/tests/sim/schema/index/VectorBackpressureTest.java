@@ -6,6 +6,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.VectorKeys;
 import io.quorate.sql.row.VectorKeys.Section;
@@ -15,7 +16,6 @@ import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.OldTransaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.Transaction;
@@ -77,7 +77,8 @@ class VectorBackpressureTest {
     @Test
     void writersGoOnSlowlyAndCanBeCancelledWhileMaintenanceHangs() {
         ByteSlice head = indexKeys().key(Section.HEAD);
-        OldTransaction blocker = begin(raw -> raw.lock(List.of(head), WaitPolicy.WAIT));
+        Transaction blocker =
+                begin(raw -> raw.statement().lock(List.of(head), RowLock.UPDATE, WaitPolicy.WAIT));
         writer.run(insert(BACKLOG));
         writer.run(insert(CHECKED));
         cluster.world.runFor(Duration.ofMillis(100));
@@ -105,7 +106,8 @@ class VectorBackpressureTest {
     @LongTier
     void aTransactionWhoseSchemaChangeStopsMaintenanceDoesNotWait() {
         ByteSlice head = indexKeys().key(Section.HEAD);
-        OldTransaction blocker = begin(raw -> raw.lock(List.of(head), WaitPolicy.WAIT));
+        Transaction blocker =
+                begin(raw -> raw.statement().lock(List.of(head), RowLock.UPDATE, WaitPolicy.WAIT));
         writer.run(insert(BACKLOG));
         writer.run("BEGIN; ALTER TABLE t ADD CHECK (id <> '')");
         cluster.world.run(node().env(), blocker::rollback);
@@ -121,8 +123,8 @@ class VectorBackpressureTest {
     void aCorruptIndexNeitherFailsNorPacesItsWriters() {
         KeyRange directory = indexKeys().range(Section.DIRECTORY);
         begin(raw -> {
-            try (Transaction.RowCursor keys = raw.scan(directory, false, 1)) {
-                raw.delete(keys.next().key());
+            try (Transaction.RowCursor keys = raw.statement().scan(directory, false, 1)) {
+                raw.statement().delete(keys.next().key());
             }
             raw.commit(Timestamp.MAX);
         });
@@ -175,9 +177,9 @@ class VectorBackpressureTest {
         return cluster.world.call(
                 node().env(),
                 () -> {
-                    OldTransaction raw = node().transactions().readAt(node().tso().oracle().next());
+                    Transaction raw = node().transactions().readAt(node().tso().oracle().next());
                     try (Transaction.RowCursor keys =
-                            raw.scan(KeyRange.prefix(Keys.ROWS), true, 0)) {
+                            raw.statement().scan(KeyRange.prefix(Keys.ROWS), true, 0)) {
                         ByteSlice key = keys.next().key();
                         while (!key.toString().contains(ByteSlice.utf8("needle").toString())) {
                             key = keys.next().key();
@@ -188,14 +190,14 @@ class VectorBackpressureTest {
     }
 
     /// Does work in a new transaction below SQL, and returns that.
-    private OldTransaction begin(Consumer<OldTransaction> work) {
+    private Transaction begin(Consumer<Transaction> work) {
         TransactionOptions options =
                 new TransactionOptions(
                         Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, false, false, 0);
         return cluster.world.call(
                 node().env(),
                 () -> {
-                    OldTransaction raw = node().transactions().begin(options);
+                    Transaction raw = node().transactions().begin(options);
                     work.accept(raw);
                     return raw;
                 });
