@@ -18,10 +18,6 @@ public enum Restart {
     /// A schema change has outdated what a DDL statement looked up. It runs again on the newest catalog, and keeps its locks.
     STALE_CATALOG(ErrorCode.SERIALIZATION_FAILURE),
 
-    /// A routine is about to write, and a schema change has outdated what the client's statement has
-    /// read. The transaction has written nothing, so that statement runs again.
-    OUTDATED_READ(ErrorCode.SERIALIZATION_FAILURE),
-
     /// A function is about to write for a statement that was to commit by itself. That runs again in the session's transaction.
     NEEDS_SESSION_TRANSACTION(ErrorCode.SERIALIZATION_FAILURE),
 

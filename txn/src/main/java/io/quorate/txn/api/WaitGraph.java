@@ -6,16 +6,11 @@ import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 
 /// The cluster's deadlock detector, for waits other than those for row locks. Transactions report their own.
 public interface WaitGraph {
     /// Tells how to find the session of a transaction that waits for a row lock. Called on the waiting thread.
     void identifyWaiters(Function<Timestamp, Waiter> waiterOf);
-
-    /// Tells which of this node's sessions count as younger than every transaction, by process id.
-    /// The answer must not change during a wait.
-    void identifyPreferredVictims(IntPredicate sessions);
 
     /// Names a listener for this node's victims of deadlocks, except for commits that give way by design. Called on the waiting thread.
     void reportVictims(Consumer<Waiter> listener);

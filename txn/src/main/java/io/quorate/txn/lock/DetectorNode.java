@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A node's part in deadlock detection: it reports its waiters to the host, and is the host while it leads the
@@ -38,8 +37,6 @@ public final class DetectorNode implements WaitGraph {
     private final DeadlockDetector detector = new DeadlockDetector();
 
     private volatile Function<Timestamp, Waiter> waiterOf = Waiter::of;
-    private volatile IntPredicate preferredVictims = _ -> false;
-
     private volatile Consumer<Waiter> victims = _ -> {};
     private volatile long recentUntilNanos;
 
@@ -63,7 +60,7 @@ public final class DetectorNode implements WaitGraph {
         Reported before = rowWaits.get(transaction);
         Contender contender =
                 before == null
-                        ? contenderOf(waiterOf.apply(transaction), yields)
+                        ? new Contender(waiterOf.apply(transaction), yields)
                         : before.contender();
         rowWaits.put(transaction, new Reported(contender, List.copyOf(holders)));
         List<Blocker> blockers = holders.stream().<Blocker>map(Blocker.RowHolder::new).toList();
@@ -103,14 +100,8 @@ public final class DetectorNode implements WaitGraph {
     }
 
     @Override
-    public void identifyPreferredVictims(IntPredicate sessions) {
-        preferredVictims = sessions;
-    }
-
-    @Override
     public Verdict waits(Waiter waiter, List<Blocker> blockers, long ttlMillis) {
-        Verdict verdict =
-                ask(new DetectorRequest.Waits(contenderOf(waiter, false), blockers, ttlMillis));
+        Verdict verdict = ask(new DetectorRequest.Waits(Contender.of(waiter), blockers, ttlMillis));
         if (verdict instanceof Verdict.Deadlock) {
             victims.accept(waiter);
         }
@@ -124,7 +115,7 @@ public final class DetectorNode implements WaitGraph {
 
     @Override
     public void waitsNoMore(Waiter waiter) {
-        ask(new DetectorRequest.WaitsNoMore(contenderOf(waiter, false)));
+        ask(new DetectorRequest.WaitsNoMore(Contender.of(waiter)));
     }
 
     @Override
@@ -132,10 +123,6 @@ public final class DetectorNode implements WaitGraph {
         return rowWaits.values().stream()
                 .map(each -> new RowWait(each.contender().waiter(), each.holders()))
                 .toList();
-    }
-
-    private Contender contenderOf(Waiter waiter, boolean yields) {
-        return new Contender(waiter, yields || preferredVictims.test(waiter.session()));
     }
 
     private Verdict ask(DetectorRequest request) {

@@ -38,7 +38,8 @@ public final class BuiltInVersionsTest {
     private static final int LINE_CHARS_MAX = 120;
 
     /// The objects that were removed on purpose. The changelog has an upgrade step for each.
-    private static final Set<String> REMOVED = Set.of("SETTING zone_levels");
+    private static final Set<String> REMOVED =
+            Set.of("SETTING ddl_read_wait", "SETTING zone_levels");
 
     private final LoneNode node = new LoneNode();
 

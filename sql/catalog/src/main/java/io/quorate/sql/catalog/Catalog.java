@@ -273,7 +273,7 @@ public final class Catalog {
     /// @param value null to remove the setting
     public Catalog withSetting(String name, @Nullable String value) {
         Map<String, String> changed = new TreeMap<>(settings);
-        changed.compute(name, (_, _) -> value);
+        changed.compute(name, (_, _) -> RemovedSettings.contains(name) ? null : value);
         return new Catalog(
                 version,
                 databases,

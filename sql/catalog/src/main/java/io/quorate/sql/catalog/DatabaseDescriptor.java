@@ -102,7 +102,7 @@ public record DatabaseDescriptor(
     public record AlteredFunction(int function, RoutineDescriptor.Attributes attributes) {}
 
     public DatabaseDescriptor {
-        settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
+        settings = Collections.unmodifiableMap(RemovedSettings.dropFrom(settings));
         extensions = List.copyOf(extensions);
         laterNames = List.copyOf(laterNames);
         searchConfigurations =

@@ -164,7 +164,10 @@ public record RoutineDescriptor(
             float rows,
             List<Setting> settings) {
         public Attributes {
-            settings = List.copyOf(settings);
+            settings =
+                    settings.stream()
+                            .filter(each -> !RemovedSettings.contains(each.name()))
+                            .toList();
         }
     }
 

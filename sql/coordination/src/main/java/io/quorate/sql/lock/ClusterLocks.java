@@ -97,7 +97,6 @@ public final class ClusterLocks {
         env.network()
                 .listen(LockWire.NEWS, (_, news) -> client(news.space()).receive(news.reply()));
         waitGraph.identifyWaiters(this::waiterOf);
-        waitGraph.identifyPreferredVictims(this::isPreferredVictim);
     }
 
     private Part newPart(LockSpace space) {
@@ -361,11 +360,6 @@ public final class ClusterLocks {
                     }
                 });
         return new LockListing(List.copyOf(locks), List.copyOf(transactions), assigned);
-    }
-
-    private boolean isPreferredVictim(int processId) {
-        SessionLocks session = sessions.get(processId);
-        return session != null && session.isPreferredVictim();
     }
 
     /// A transaction that a session runs beside its own, as schema changes do, is recognized by the thread.

@@ -11,7 +11,6 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.trace.Step;
 import io.quorate.common.trace.Wait;
 import io.quorate.sql.lock.model.LockTag;
-import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.lock.node.LocalClaim;
 import io.quorate.sql.lock.node.LockClient;
 import io.quorate.sql.lock.rpc.LockWire;
@@ -24,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /// One session's wait for the host's decisions. Between slices of waiting it checks the timeout and tells the deadlock
 /// detector who blocks it.
-///
-/// A wait between a reader and a schema change has a bound. When that is reached, or the wait closes
-/// a cycle, the reader's request is refused, and the change's request passes the readers.
 final class LockWaiter implements AutoCloseable {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long FIRST_SLICE_NANOS = 25 * NANOS_PER_MILLI;
@@ -35,10 +31,6 @@ final class LockWaiter implements AutoCloseable {
 
     /// A request that nobody blocks waits for the nodes' reports, which a short `lock_timeout` must not count.
     private static final long UNBLOCKED_NANOS_MIN = 1_000 * NANOS_PER_MILLI;
-
-    /// How long a change that has released its locks leaves their waiters to withdraw their edges
-    /// from the deadlock detector. Those edges would seem to close a cycle.
-    private static final long STALE_EDGES_NANOS = 500 * NANOS_PER_MILLI;
 
     private final ClusterLocks cluster;
     private final Env env;
@@ -49,15 +41,6 @@ final class LockWaiter implements AutoCloseable {
 
     /// The first session that was seen to block the current request; 0 if none.
     private int blocker;
-
-    /// The bound of the current request; 0 if it has none, or has passed the readers.
-    private long boundNanos;
-
-    /// The requests that share the current wait. They give way together.
-    private List<LocalClaim> requests = List.of();
-
-    private long sinceNanos;
-    private long detectionDelayNanos;
 
     /// @param timeoutMillis for each lock; 0 for none
     LockWaiter(ClusterLocks cluster, Waiter waiter, long timeoutMillis, boolean detectsDeadlocks) {
@@ -70,30 +53,7 @@ final class LockWaiter implements AutoCloseable {
 
     /// Throws LOCK_NOT_AVAILABLE, DEADLOCK_DETECTED, QUERY_CANCELED or CANNOT_CONNECT_NOW; the caller then withdraws
     /// the request.
-    ///
-    /// @param newBoundNanos of a wait between a reader and a schema change; 0 for any other request
-    LocalClaim.Outcome await(LocalClaim request, long newBoundNanos) {
-        begin(List.of(request), newBoundNanos, 0);
-        return awaitTraced(request);
-    }
-
-    /// Waits for the requests that have replaced locks of a schema change, under one bound and one
-    /// timeout. Returns early for those whose lease has ended.
-    void awaitAgain(List<LocalClaim> renewed, long newBoundNanos) {
-        begin(renewed, newBoundNanos, Slack.stretch(env, STALE_EDGES_NANOS));
-        for (LocalClaim request : renewed) {
-            var _ = awaitTraced(request);
-        }
-    }
-
-    private void begin(List<LocalClaim> awaited, long newBoundNanos, long newDelayNanos) {
-        requests = awaited;
-        boundNanos = newBoundNanos;
-        detectionDelayNanos = newDelayNanos;
-        sinceNanos = env.clock().nanos();
-    }
-
-    private LocalClaim.Outcome awaitTraced(LocalClaim request) {
+    LocalClaim.Outcome await(LocalClaim request) {
         Trace trace = Trace.current();
         long mark = trace.begin(env);
         blocker = 0;
@@ -123,14 +83,13 @@ final class LockWaiter implements AutoCloseable {
 
     private LocalClaim.Outcome awaitInSlices(LocalClaim request) {
         LockClient client = cluster.client(request.tag().space());
+        long sinceNanos = env.clock().nanos();
         long sliceNanos = FIRST_SLICE_NANOS;
         while (true) {
             LocalClaim.Outcome outcome = request.outcome().peek();
             if (outcome == null) {
                 client.poll(sinceNanos);
-                long waitedNanos = env.clock().nanos() - sinceNanos;
-                long leftNanos =
-                        (boundNanos > waitedNanos ? boundNanos : timeoutNanos) - waitedNanos;
+                long leftNanos = timeoutNanos - (env.clock().nanos() - sinceNanos);
                 long waitNanos = leftNanos > 0 ? Math.min(sliceNanos, leftNanos) : sliceNanos;
                 outcome = request.outcome().await(env, waitNanos);
             }
@@ -140,42 +99,19 @@ final class LockWaiter implements AutoCloseable {
             Cancellation.check();
             // The holder may be waiting for memory.
             StatementMemory.claim().standAside();
-            boolean isReader = request.mode() == TableLockMode.TIMED_SHARE;
-            // One reading serves the bound and the timeout, so the shorter bound always comes
-            // first.
             long elapsedNanos = env.clock().nanos() - sinceNanos;
-            boolean isAtBound = boundNanos > 0 && elapsedNanos >= boundNanos;
-            if (isAtBound && !isReader) {
-                passReaders(client);
-            } else if (isAtBound && !client.isContended(request.tag(), TableLockMode.READ)) {
-                // Behind a LOCK TABLE the reader would go on waiting, so it keeps its place.
-                return new LocalClaim.Outcome.Refused(List.of());
-            }
             List<Blocker> blockers = cluster.blockersOf(waiter.session(), false);
             if (blocker == 0 && !blockers.isEmpty()) {
                 blocker = LockWire.sessionOf(blockers.getFirst());
             }
             if (!request.outcome().isDone()) {
                 checkTimeout(request, blockers, elapsedNanos);
-                if (detectsDeadlocks
-                        && elapsedNanos >= detectionDelayNanos
-                        && mustGiveWay(request, blockers)) {
-                    if (boundNanos == 0) {
-                        requests.forEach(client::overtake);
-                    } else if (isReader) {
-                        return new LocalClaim.Outcome.Refused(List.of());
-                    } else {
-                        passReaders(client);
-                    }
+                if (detectsDeadlocks && mustGiveWay(request, blockers)) {
+                    client.overtake(request);
                 }
             }
             sliceNanos = Math.min(SLICE_NANOS_MAX, 2 * sliceNanos);
         }
-    }
-
-    private void passReaders(LockClient client) {
-        boundNanos = 0;
-        requests.forEach(client::passReaders);
     }
 
     @Override
@@ -216,7 +152,7 @@ final class LockWaiter implements AutoCloseable {
     }
 
     /// The detail of an error for a request that was not granted.
-    static String blockedBy(LocalClaim request, List<Integer> sessions) {
+    private static String blockedBy(LocalClaim request, List<Integer> sessions) {
         String blockers =
                 sessions.stream().distinct().map(String::valueOf).collect(Collectors.joining(", "));
         return "The request for %s on %s is blocked by %s."

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.model.LockTag;
@@ -20,21 +21,17 @@ import io.quorate.txn.api.WaitGraph.Waiter;
 import io.quorate.txn.internal.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The table locks and advisory locks of one session. Used by the session's thread unless a method says otherwise.
@@ -45,10 +42,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// A commit with less of its lease left renews it first.
     private static final long COMMIT_MARGIN_MILLIS = 500;
 
-    /// How often an upgrade gives up its new locks before it keeps them while it waits, so that it cannot starve.
-    private static final int UPGRADE_RELEASES_MAX = 8;
-
-    private static final Outcome GRANTED = new Outcome.Granted(List.of());
+    private static final Outcome GRANTED = new Outcome.Granted();
     private static final List<LockSpace> SPACES = List.of(LockSpace.values());
 
     private final ClusterLocks cluster;
@@ -61,7 +55,6 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// The holds of the transaction, in the order in which it took them.
     private final List<Hold> ofTransaction = new ArrayList<>();
 
-    private final Map<Long, List<Integer>> deferredReaders = new LinkedHashMap<>();
     private final Fence tables = new Fence(LockSpace.TABLES);
     private final Fence advisory = new Fence(LockSpace.ADVISORY);
 
@@ -86,16 +79,9 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private boolean detectsDeadlocks = true;
     private boolean isDelegate;
 
-    /// See [#boundReaderWaits].
-    private ToLongFunction<TableLockMode> readerWaitNanos = _ -> 0;
-
     /// The session under which its locks and waits are listed.
     private volatile int processId;
 
-    /// Whether the session is in [#upgradeReads].
-    private boolean isUpgrading;
-
-    private volatile boolean isPreferredVictim;
     private volatile @Nullable Transaction transaction;
     private volatile @Nullable Thread thread;
 
@@ -142,7 +128,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     }
 
     /// The lease that the session's locks in one space depend on. A query reads a snapshot and is correct without its
-    /// lock, so the modes [of readers][TableLockMode#isOfReader] do not count.
+    /// lock, so READ does not count.
     private static final class Fence {
         final LockSpace space;
         @Nullable LockLease lease;
@@ -173,14 +159,6 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         isDelegate = true;
     }
 
-    /// Sets how long the session's readers and schema changes wait for those of other sessions.
-    /// Without this call its schema changes wait for no reader.
-    ///
-    /// @param nanos gives the bound for a wait that begins now in a mode. It is below `lock_timeout`
-    public void boundReaderWaits(ToLongFunction<TableLockMode> nanos) {
-        readerWaitNanos = nanos;
-    }
-
     /// Shows the locks and waits as those of a gateway's session, in `pg_locks` and to the deadlock detector. The result ends that.
     public Runnable actFor(int gatewayProcessId) {
         processId = gatewayProcessId;
@@ -209,10 +187,8 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     // Locking.
 
-    /// Waits for a lock. TIMED_SHARE is taken by [#lockTimed] instead, and an ALTER that waits for
-    /// readers by [#lockToAlter].
+    /// Waits for a lock.
     public void lock(LockTag tag, TableLockMode mode, Scope scope) {
-        Check.that(mode != TableLockMode.TIMED_SHARE, "a timed lock may be refused");
         // The change in the way may be waiting for the lock that the gateway took at its Parse.
         // A routine, which acts for its gateway, has no such lock.
         boolean mayWait =
@@ -220,73 +196,17 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
                         && processId == ownProcessId
                         && ofTransaction.isEmpty()
                         && tag instanceof LockTag.Relation);
-        if (!acquire(tag, mode, scope, mayWait ? Claim.State.WAITING : Claim.State.TRYING)
-                && !mayWait) {
+        if (!acquire(tag, mode, scope, mayWait ? waitingFor(mode) : Claim.State.TRYING)) {
             throw Restart.NEEDS_GATEWAY.error();
         }
     }
 
-    /// Takes ALTER on several relations for the transaction, as [#lockAll] does.
-    ///
-    /// @param waitFor gives the state in which to wait for a relation, once the earlier ones are held
-    public void lockToAlter(List<LockTag> tags, Function<LockTag, Claim.State> waitFor) {
-        Map<LockTag, TableLockMode> modes = new LinkedHashMap<>();
-        tags.forEach(tag -> modes.put(tag, TableLockMode.ALTER));
-        for (Key key : tryInOrder(modes, Scope.TRANSACTION)) {
-            boolean mayAwaitReaders = readerWaitNanos.applyAsLong(key.mode()) > 0;
-            Claim.State state = mayAwaitReaders ? waitFor.apply(key.tag()) : Claim.State.WAITING;
-            acquire(key.tag(), key.mode(), Scope.TRANSACTION, state);
-        }
-    }
-
-    /// Returns the relations whose ALTER locks have [deferred][Claim.State#DEFERRING] a wait, each
-    /// with the sessions of its readers.
-    public Map<Long, List<Integer>> deferredReaders() {
-        return Collections.unmodifiableMap(deferredReaders);
-    }
-
-    private void forgetReadersOf(LocalClaim claim) {
-        if (claim.mode() == TableLockMode.ALTER
-                && claim.tag() instanceof LockTag.Relation(long oid)) {
-            deferredReaders.remove(oid);
-        }
-    }
-
-    /// Exchanges ALTER locks for new requests at the head of their queues, and waits for those. Only
-    /// the readers that were passed can go ahead, so that they finish first. If this throws, the
-    /// session has lost the locks, and its transaction must not commit a change of their relations.
-    ///
-    /// @param kept for each relation, the mode that the session holds during the wait
-    public void awaitDeferredReaders(Map<LockTag, TableLockMode> kept) {
-        int mark = mark();
-        lockAll(kept, Scope.TRANSACTION);
-        List<LocalClaim> requests = new ArrayList<>();
-        boolean isGranted = false;
-        try (LockWaiter waiter = newWaiter()) {
-            List<LocalClaim> old = new ArrayList<>();
-            for (LockTag tag : kept.keySet()) {
-                Hold hold = Check.present(holdOf(tag, TableLockMode.ALTER), "it is locked");
-                old.add(hold.claim);
-                hold.claim = request(tag, TableLockMode.ALTER, Claim.State.AWAITING_ALL);
-                forgetReadersOf(hold.claim);
-                requests.add(hold.claim);
-            }
-            release(old);
-            waiter.awaitAgain(requests, boundOf(TableLockMode.ALTER, Claim.State.AWAITING_ALL));
-            requireHeld();
-            isGranted = true;
-        } finally {
-            if (!isGranted) {
-                release(requests);
-            }
-            rollbackTo(mark);
-        }
-    }
-
-    /// Takes TIMED_SHARE for the transaction. False if a schema change is still in the way at the
-    /// [bound][#boundReaderWaits], or if waiting for the change would deadlock.
-    public boolean lockTimed(LockTag tag) {
-        return acquire(tag, TableLockMode.TIMED_SHARE, Scope.TRANSACTION, Claim.State.WAITING);
+    /// Returns the state in which a request waits for all conflicting holders. The host of an older
+    /// node lets a WAITING schema change pass the readers of older nodes.
+    private Claim.State waitingFor(TableLockMode mode) {
+        return mode == TableLockMode.ALTER && !ClusterFeature.READER_LOCKS.isActive(cluster.env())
+                ? Claim.State.AWAITING_ALL
+                : Claim.State.WAITING;
     }
 
     /// Takes several locks; with one round trip if none of them is contended.
@@ -335,128 +255,11 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         return missing;
     }
 
-    /// Replaces the locks that the transaction took as a reader by ACCESS SHARE. Where a schema
-    /// change already waits for a TIMED_SHARE, the new mode is YIELDING_SHARE.
-    ///
-    /// @param mayYield whether the caller can validate its read of a relation again at the commit
-    /// @param validate runs once all are granted. If it throws, the locks stay as they were
-    public void upgradeReads(Predicate<LockTag> mayYield, Runnable validate) {
-        SequencedMap<Key, Integer> places = new LinkedHashMap<>();
-        for (int i = 0; i < ofTransaction.size(); i++) {
-            LocalClaim read = ofTransaction.get(i).claim;
-            if (read.mode().isOfReader()) {
-                boolean yields =
-                        holds(read.tag(), TableLockMode.TIMED_SHARE)
-                                && !isDelegate
-                                && isContended(read.tag(), TableLockMode.ACCESS_SHARE)
-                                && mayYield.test(read.tag());
-                TableLockMode mode =
-                        yields ? TableLockMode.YIELDING_SHARE : TableLockMode.ACCESS_SHARE;
-                places.putIfAbsent(new Key(read.tag(), mode), i);
-            }
-        }
-        isUpgrading = true;
-        try {
-            replace(places, validate);
-        } finally {
-            isUpgrading = false;
-        }
-    }
-
-    /// Replaces the transaction's YIELDING_SHARE locks by ACCESS SHARE, as [#upgradeReads] does.
-    public void upgradeYielding(Runnable validate) {
-        SequencedMap<Key, Integer> places = new LinkedHashMap<>();
-        for (int i = 0; i < ofTransaction.size(); i++) {
-            LocalClaim read = ofTransaction.get(i).claim;
-            if (read.mode() == TableLockMode.YIELDING_SHARE) {
-                places.put(new Key(read.tag(), TableLockMode.ACCESS_SHARE), i);
-            }
-        }
-        replace(places, validate);
-    }
-
-    /// Takes new locks. Each takes the place of an old one, so it outlasts the same savepoints.
-    ///
-    /// @param places for each new lock, the index of the old one in `ofTransaction`
-    private void replace(SequencedMap<Key, Integer> places, Runnable validate) {
-        int mark = mark();
-        try {
-            takeAll(List.copyOf(places.keySet()), mark);
-            validate.run();
-            for (int i = 0; i < ofTransaction.size(); i++) {
-                LocalClaim claim = ofTransaction.get(i).claim;
-                int place = places.getOrDefault(new Key(claim.tag(), claim.mode()), i);
-                Collections.swap(ofTransaction, i, Math.min(place, i));
-            }
-        } finally {
-            rollbackTo(mark);
-        }
-    }
-
-    /// Takes the new locks of an upgrade. It releases them before a wait, since the schema change
-    /// in its way may need those tables next.
-    private void takeAll(List<Key> wanted, int mark) {
-        int releases = 0;
-        int next = 0;
-        while (next < wanted.size()) {
-            Key key = wanted.get(next++);
-            if (!tryLock(key.tag(), key.mode(), Scope.TRANSACTION)) {
-                if (++releases <= UPGRADE_RELEASES_MAX) {
-                    rollbackTo(mark);
-                    next = 0;
-                }
-                awaitUpgrade(key.tag(), key.mode());
-            }
-        }
-    }
-
-    /// Waits for a schema change that has passed a reader's lock. If that change also waits for this session, the lock comes too
-    /// late: this transaction fails, and the change goes on.
-    private void awaitUpgrade(LockTag tag, TableLockMode mode) {
-        try {
-            lock(tag, mode, Scope.TRANSACTION);
-        } catch (QuorateException error) {
-            if (error.code() != ErrorCode.DEADLOCK_DETECTED) {
-                throw error;
-            }
-            throw new QuorateException(
-                            ErrorCode.SERIALIZATION_FAILURE,
-                            "could not serialize access due to a concurrent schema change")
-                    .withDetail(
-                            "The transaction has read "
-                                    + tag.describe()
-                                    + ", and an open change of that relation waits for the transaction.")
-                    .withHint("Run the transaction again.");
-        }
-    }
-
-    /// Whether [#upgradeReads] may have to wait. Asks no other node.
-    public boolean hasContendedRead() {
-        for (Hold hold : ofTransaction) {
-            if (hold.claim.mode().isOfReader()
-                    && isContended(hold.claim.tag(), TableLockMode.ACCESS_SHARE)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /// Hides the session's later waits from the deadlock detector, so that no other session becomes their victim. Its
     /// `lock_timeout` ends such a cycle.
     public void yieldInDeadlocks() {
         Check.that(timeoutMillis.getAsLong() > 0, "a hidden wait has a timeout");
         detectsDeadlocks = false;
-    }
-
-    /// Sets whether the session counts as the youngest member of a deadlock. That applies only to
-    /// its waits on this node.
-    public void setPreferredVictim(boolean isPreferred) {
-        isPreferredVictim = isPreferred;
-    }
-
-    /// From any thread.
-    boolean isPreferredVictim() {
-        return isPreferredVictim;
     }
 
     /// Takes a lock unless that means waiting for another session.
@@ -466,7 +269,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// Waits until the sessions that hold a conflicting lock now have released it. Blocks nobody.
     public void awaitHolders(LockTag tag, TableLockMode mode) {
-        while (await(request(tag, mode, Claim.State.OBSERVING), 0) instanceof Outcome.Lost) {
+        while (await(request(tag, mode, Claim.State.OBSERVING)) instanceof Outcome.Lost) {
             requireHeld();
         }
     }
@@ -583,18 +386,9 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         Hold hold = holdOf(tag, mode);
         while (hold == null) {
             LocalClaim claim = request(tag, mode, state);
-            switch (claim.isLocal() ? GRANTED : await(claim, boundOf(mode, state))) {
-                case Outcome.Granted(List<Integer> readers) -> {
-                    hold = adopt(claim);
-                    if (!readers.isEmpty() && tag instanceof LockTag.Relation(long oid)) {
-                        deferredReaders.put(oid, readers);
-                    }
-                }
-                case Outcome.Refused _ -> {
-                    if (state != Claim.State.TRYING) {
-                        // The wait has reached its bound, so the host still has the request.
-                        release(List.of(claim));
-                    }
+            switch (claim.isLocal() ? GRANTED : await(claim)) {
+                case Outcome.Granted() -> hold = adopt(claim);
+                case Outcome.Refused() -> {
                     return false;
                 }
                 case Outcome.Lost() -> requireHeld();
@@ -602,15 +396,6 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         }
         extend(hold, scope);
         return true;
-    }
-
-    /// Returns the bound of a wait in nanoseconds, or 0 for none. A delegate has none, since it
-    /// leaves the whole wait to its gateway.
-    private long boundOf(TableLockMode mode, Claim.State state) {
-        boolean isBounded =
-                state.awaitsReaders()
-                        || (state == Claim.State.WAITING && mode == TableLockMode.TIMED_SHARE);
-        return isBounded && !isDelegate ? Math.max(1, readerWaitNanos.applyAsLong(mode)) : 0;
     }
 
     private @Nullable Hold holdOf(LockTag tag, TableLockMode mode) {
@@ -633,14 +418,14 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         return claim;
     }
 
-    private Outcome await(LocalClaim request, long boundNanos) {
+    private Outcome await(LocalClaim request) {
         boolean isDecided = false;
         try (LockWaiter waiter = newWaiter()) {
             Transaction open = transaction;
             if (open != null) {
                 open.releaseLeftoverLocks();
             }
-            Outcome outcome = waiter.await(request, boundNanos);
+            Outcome outcome = waiter.await(request);
             isDecided = true;
             return outcome;
         } catch (QuorateException error) {
@@ -654,13 +439,12 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     }
 
     private static Outcome outcomeOf(LocalClaim claim, LockWaiter waiter) {
-        return claim.isLocal() ? GRANTED : waiter.await(claim, 0);
+        return claim.isLocal() ? GRANTED : waiter.await(claim);
     }
 
     private LockWaiter newWaiter() {
-        // A waiter without a start is the victim of its cycle. The first write's upgrade needs
-        // none, since it precedes all row locks.
-        Timestamp start = isUpgrading ? null : transactionStart();
+        // A waiter without a start is the victim of its cycle.
+        Timestamp start = transactionStart();
         Waiter waiter = new Waiter(processId, start == null ? List.of() : List.of(start));
         return new LockWaiter(
                 cluster, waiter, isDelegate ? 1 : timeoutMillis.getAsLong(), detectsDeadlocks);
@@ -670,7 +454,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private Hold adopt(LocalClaim claim) {
         Hold hold = holds.computeIfAbsent(new Key(claim.tag(), claim.mode()), _ -> new Hold(claim));
         hold.claim = claim;
-        if (!claim.mode().isOfReader()) {
+        if (claim.mode() != TableLockMode.READ) {
             Fence fence = fenceOf(claim);
             // An older lease is a lost one, and has to stay visible.
             if (fence.holds++ == 0) {
@@ -903,10 +687,9 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             if (hold.sessionCount == 0 && hold.deferredUnlocks == 0 && !hold.isInTransaction) {
                 LocalClaim claim = hold.claim;
                 holds.remove(new Key(claim.tag(), claim.mode()));
-                forgetReadersOf(claim);
                 gone.add(claim);
                 Fence fence = fenceOf(claim);
-                if (!claim.mode().isOfReader() && --fence.holds == 0) {
+                if (claim.mode() != TableLockMode.READ && --fence.holds == 0) {
                     fence.lease = null;
                 }
             }

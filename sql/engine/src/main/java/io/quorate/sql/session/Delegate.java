@@ -1,6 +1,7 @@
 package io.quorate.sql.session;
 
 import io.quorate.common.error.Restart;
+import io.quorate.sql.catalog.RemovedSettings;
 import io.quorate.sql.session.forward.ForwardRequest;
 import io.quorate.sql.session.forward.SessionKey;
 import io.quorate.sql.session.prepared.StatementHandle;
@@ -58,7 +59,8 @@ final class Delegate implements AutoCloseable {
                         services,
                         login,
                         false,
-                        key.settings(),
+                        // An older gateway may send a setting that this node lacks.
+                        RemovedSettings.dropFrom(key.settings()),
                         (schema, path) -> {
                             ObjectNames names = services.catalogFunctions().names(schema, path);
                             return key.hasTemporary() ? new EnumLabels(names) : names;

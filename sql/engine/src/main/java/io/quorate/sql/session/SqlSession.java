@@ -25,7 +25,6 @@ import io.quorate.sql.internal.notice.NoticeSender;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
 import io.quorate.sql.internal.replication.ReplicationSession;
-import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.monitor.SessionRecorder;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.parse.Parser;
@@ -159,7 +158,6 @@ public final class SqlSession
                 new TransactionTimeout(
                         services.env(), login.client(), session.settings(), transactions.block());
         transactions.completion().addListener(transactionTimeout);
-        transactions.locks().boundReaderWaits(this::ddlReadWaitNanos);
         activity =
                 new Activity(
                         clock,
@@ -564,11 +562,6 @@ public final class SqlSession
     }
 
     // Requests and their ends.
-
-    private long ddlReadWaitNanos(TableLockMode mode) {
-        long leftNanos = Math.min(parts.cancels().leftNanos(), transactionTimeout.leftNanos());
-        return session.settings().forStatements().ddlReadWaitNanos(leftNanos, mode.isOfReader());
-    }
 
     private void noteStatement(String sql) {
         if (recorder != null) {

@@ -7,6 +7,7 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.api.ScramVerifier;
+import io.quorate.sql.catalog.RemovedSettings;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.RoleDescriptor.DefaultRights;
@@ -102,7 +103,7 @@ public final class RoleCodec {
             for (int left = in.getCount(); left > 0; left--) {
                 values.put(in.getString(), in.getString());
             }
-            role = role.withSettings(database, values);
+            role = role.withSettings(database, RemovedSettings.dropFrom(values));
         }
         return role;
     }

@@ -10,13 +10,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The holders of one lock and the requests for it, with PostgreSQL's rules. A request waits for conflicting holders
 /// and behind conflicting requests. A session that blocks a request goes ahead of it.
-///
-/// A schema change may [pass][Claim#passedModes] the locks of readers.
 final class LockQueue {
     final LockTag tag;
 
@@ -39,21 +36,7 @@ final class LockQueue {
         }
 
         TableLockMode mode() {
-            return claim.mode() == TableLockMode.TIMED_SHARE && member.isPassed(claim.session())
-                    ? TableLockMode.READ
-                    : claim.mode();
-        }
-
-        /// Returns the modes for which this request waits.
-        private int awaitedModes() {
-            return mode().conflicts() & ~claim.passedModes();
-        }
-
-        /// Whether a request that waits for this holder would rather go on than deadlock.
-        boolean givesWayTo(Entry request) {
-            return request.mode() == TableLockMode.ALTER
-                    ? mode() == TableLockMode.TIMED_SHARE || mode() == TableLockMode.YIELDING_SHARE
-                    : request.mode() == TableLockMode.TIMED_SHARE && mode() == TableLockMode.ALTER;
+            return claim.mode();
         }
 
         /// A restarted node uses its process ids again, so the lease is part of a session's identity.
@@ -62,7 +45,7 @@ final class LockQueue {
         }
 
         private boolean blocks(Entry request) {
-            return (request.awaitedModes() & mode().bit()) != 0 && !hasSessionOf(request);
+            return (request.mode().conflicts() & mode().bit()) != 0 && !hasSessionOf(request);
         }
 
         boolean isReservation() {
@@ -81,11 +64,6 @@ final class LockQueue {
     void addHolder(Entry holder) {
         holders.add(holder);
         // A weak lock is reported late, perhaps after its session's request.
-        advanceRequestsOf(holder);
-    }
-
-    /// Moves the requests of a holder's session ahead of the requests that the session blocks.
-    private void advanceRequestsOf(Entry holder) {
         for (Entry own : waiters.stream().filter(holder::hasSessionOf).toList()) {
             int from = waiters.indexOf(own);
             int to = placeOf(own);
@@ -97,10 +75,6 @@ final class LockQueue {
 
     void addRequest(Entry request) {
         waiters.add(placeOf(request), request);
-        if (request.claim.state() == State.AWAITING_ALL) {
-            // A change that waits again has gone ahead of the requests of its readers.
-            readersBeside(request).forEach(this::advanceRequestsOf);
-        }
     }
 
     /// As in PostgreSQL 15, a request that must not wait does not go ahead.
@@ -121,7 +95,6 @@ final class LockQueue {
     }
 
     void remove(Entry entry) {
-        entry.member.passed.remove(entry);
         if (!holders.remove(entry)) {
             waiters.remove(entry);
         }
@@ -160,61 +133,30 @@ final class LockQueue {
     ///
     /// @param knowsWeakHolders whether all nodes have seen the mark
     /// @param decided told of each member that has a new decision
-    /// @return whether a schema change has passed a reader, which changes the reader's other locks
-    boolean decide(boolean knowsWeakHolders, Consumer<Member> decided) {
+    void decide(boolean knowsWeakHolders, Consumer<Member> decided) {
         List<Entry> remaining = new ArrayList<>();
         int ahead = 0;
-        boolean areReadersHeldBack = false;
-        boolean hasPassedReader = false;
         for (Entry request : waiters) {
-            int conflicts = request.awaitedModes();
+            int conflicts = request.mode().conflicts();
             boolean isCertain = knowsWeakHolders || (conflicts & TableLockMode.WEAK) == 0;
-            boolean isBehind =
-                    (conflicts & ahead) != 0
-                            || (areReadersHeldBack && request.mode() == TableLockMode.TIMED_SHARE);
-            Decision decision = decide(request, isCertain, isBehind, remaining);
+            Decision decision = decide(request, isCertain, (conflicts & ahead) != 0);
             if (decision != null) {
                 request.member.decisions.put(decision.claim(), decision);
                 decided.accept(request.member);
-                hasPassedReader |= decision.isGranted() && passReaders(request);
             } else {
                 remaining.add(request);
-                if (awaitsReader(request)) {
-                    areReadersHeldBack = true;
-                } else if (!request.isObserver()) {
-                    ahead |= request.mode().bit();
-                }
+                ahead |= request.isObserver() ? 0 : request.mode().bit();
             }
         }
         waiters.clear();
         waiters.addAll(remaining);
-        return hasPassedReader;
     }
 
-    private boolean awaitsReader(Entry request) {
-        return request.claim.state() == State.AWAITING_READERS && !readersBeside(request).isEmpty();
-    }
-
-    /// Records the readers that a granted request has passed. False if there are none.
-    private boolean passReaders(Entry granted) {
-        boolean passes =
-                granted.mode() == TableLockMode.ALTER && granted.claim.state() != State.DEFERRING;
-        List<Entry> readers = passes ? readersBeside(granted) : List.of();
-        readers.forEach(reader -> reader.member.passed.add(reader));
-        return !readers.isEmpty();
-    }
-
-    private List<Entry> readersBeside(Entry request) {
-        return holders.stream()
-                .filter(holder ->
-                        holder.mode() == TableLockMode.TIMED_SHARE && !holder.hasSessionOf(request))
-                .toList();
-    }
-
+    /// Returns null if the request goes on waiting.
+    ///
     /// @param isCertain whether all conflicting holders are known
-    /// @param isBehind whether one of `ahead` conflicts with it
-    private @Nullable Decision decide(
-            Entry request, boolean isCertain, boolean isBehind, List<Entry> ahead) {
+    /// @param isBehind whether a request ahead conflicts with it
+    private @Nullable Decision decide(Entry request, boolean isCertain, boolean isBehind) {
         long id = request.claim.id();
         State state = request.claim.state();
         if (state == State.OBSERVING) {
@@ -223,23 +165,13 @@ final class LockQueue {
                     : null;
         }
         if ((isBehind && state != State.OVERTAKING) || isHeldAgainst(request)) {
-            if (state != State.TRYING) {
-                return null;
-            }
-            List<Integer> blockers =
-                    Stream.concat(holders.stream(), ahead.stream())
-                            .filter(other -> !other.isObserver() && other.blocks(request))
-                            .map(other -> other.claim.session())
-                            .toList();
-            return new Decision(tag, id, false, blockers);
+            return state == State.TRYING ? new Decision(tag, id, false, List.of()) : null;
         }
         if (!isCertain) {
             return null;
         }
         holders.add(request);
-        List<Entry> deferred = state == State.DEFERRING ? readersBeside(request) : List.of();
-        return new Decision(
-                tag, id, true, deferred.stream().map(reader -> reader.claim.session()).toList());
+        return new Decision(tag, id, true, List.of());
     }
 
     private boolean hasOutlasted(Entry observer) {
@@ -273,7 +205,6 @@ final class LockQueue {
         for (Entry other : waiters.subList(0, waiters.indexOf(request)).reversed()) {
             if (!other.isObserver()
                     && other.blocks(request)
-                    && (request.mode() == TableLockMode.TIMED_SHARE || !awaitsReader(other))
                     && (all || (modes & other.mode().bit()) == 0)) {
                 found.add(other);
                 modes |= other.mode().bit();

@@ -205,7 +205,8 @@ final class LockTable {
                     queue.holdersAgainst(request).stream()
                             .filter(holder -> !isSuperseded(holder.member))
                             .filter(holder -> !holder.isReservation())
-                            .forEach(holder -> blockers.add(blockerOf(holder, request)));
+                            .forEach(holder ->
+                                    blockers.add(new Blocker.Holder(holder.claim.session())));
                     queue.requestsAgainst(request, wholeQueue).stream()
                             .filter(ahead -> !isSuperseded(ahead.member))
                             .forEach(
@@ -214,15 +215,6 @@ final class LockTable {
             }
         }
         return List.copyOf(blockers);
-    }
-
-    /// A holder that gives way counts as a place in a queue: the deadlock detector then tells the
-    /// waiter to go on, and chooses no victim.
-    private static Blocker blockerOf(Entry holder, Entry request) {
-        int session = holder.claim.session();
-        return holder.givesWayTo(request)
-                ? new Blocker.Queued(session)
-                : new Blocker.Holder(session);
     }
 
     /// Returns the news that has arisen since the last call, for the newest lease of each node.
@@ -296,14 +288,6 @@ final class LockTable {
             entry.claim = claim;
             after.put(claim.id(), entry);
         }
-        // A request that replaces its session's ALTER lock takes its place in the queue by that
-        // lock.
-        for (Entry entry : List.copyOf(added)) {
-            if (entry.claim.state() == Claim.State.AWAITING_ALL) {
-                queue.addRequest(entry);
-                added.remove(entry);
-            }
-        }
         before.forEach((id, gone) -> {
             queue.remove(gone);
             member.decisions.remove(id);
@@ -325,11 +309,10 @@ final class LockTable {
 
     private void decide(LockQueue queue) {
         updateMark(queue);
-        boolean hasPassedReader = false;
         if (members.values().stream().allMatch(member -> member.isKnown)) {
             boolean isMarkSeen =
                     members.values().stream().allMatch(each -> each.marksSeen >= queue.markedAt);
-            hasPassedReader = queue.decide(isMarkSeen, toWake::add);
+            queue.decide(isMarkSeen, toWake::add);
             updateMark(queue);
         }
         if (queue.waiters().isEmpty()) {
@@ -343,9 +326,6 @@ final class LockTable {
         }
         if (queue.isEmpty()) {
             queues.remove(queue.tag);
-        }
-        if (hasPassedReader) {
-            List.copyOf(contended).forEach(this::decide);
         }
     }
 

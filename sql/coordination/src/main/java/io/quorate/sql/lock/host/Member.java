@@ -5,9 +5,7 @@ import io.quorate.sql.lock.rpc.LockSync.Decision;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
 
 /// What the host knows of one lease.
 final class Member {
@@ -18,10 +16,6 @@ final class Member {
 
     /// By claim id, until the node shows that it has heard.
     final Map<Long, Decision> decisions = new LinkedHashMap<>();
-
-    /// Its TIMED_SHARE locks that a schema change has passed. While a session holds one, all its
-    /// locks of that mode count as READ, so an idle reader delays only one change.
-    final Set<LockQueue.Entry> passed = new LinkedHashSet<>();
 
     /// Whether [#entries] is all that it holds. False for a lease of an earlier term until it reports.
     boolean isKnown;
@@ -43,10 +37,5 @@ final class Member {
 
     Member(Lease lease) {
         this.lease = lease;
-    }
-
-    boolean isPassed(int session) {
-        return !passed.isEmpty()
-                && passed.stream().anyMatch(held -> held.claim.session() == session);
     }
 }

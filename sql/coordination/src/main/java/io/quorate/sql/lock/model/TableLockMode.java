@@ -1,7 +1,7 @@
 package io.quorate.sql.lock.model;
 
-/// PostgreSQL's lock modes, and four of our own that say how long readers and schema changes wait
-/// for each other. Advisory locks use [#SHARE] and [#EXCLUSIVE]. The ordinals are sent between nodes.
+/// PostgreSQL's lock modes, and two of our own that let a transaction which cannot write run beside
+/// a schema change. Advisory locks use [#SHARE] and [#EXCLUSIVE]. The ordinals are sent between nodes.
 public enum TableLockMode {
     /// What a reader takes that cannot write: as [#ACCESS_SHARE], but compatible with [#ALTER].
     READ("AccessShareLock", "........#..."),
@@ -15,11 +15,8 @@ public enum TableLockMode {
     ACCESS_EXCLUSIVE("AccessExclusiveLock", "############"),
     /// What a schema change takes: as [#ACCESS_EXCLUSIVE], but compatible with [#READ].
     ALTER("AccessExclusiveLock", ".###########"),
-    /// What a reader takes that may still write: as [#ACCESS_SHARE], but it and [#ALTER] wait for
-    /// each other only for a limited time, and not in a deadlock. Then it counts as [#READ].
+    // Sent only by nodes without ClusterFeature.READER_LOCKS. Both conflict as ACCESS_SHARE does.
     TIMED_SHARE("AccessShareLock", "........##.."),
-    /// What the first write makes of a [#TIMED_SHARE] for which a schema change already waits: as
-    /// [#ACCESS_SHARE], but [#ALTER] passes it in a deadlock.
     YIELDING_SHARE("AccessShareLock", "........##..");
 
     /// The bits of the modes that [#isWeak].
@@ -52,12 +49,6 @@ public enum TableLockMode {
     /// The set of modes that it conflicts with.
     public int conflicts() {
         return conflicts;
-    }
-
-    /// Whether it is the mode of a transaction that has not written. Such a transaction reads a
-    /// snapshot, and is correct without its lock.
-    public boolean isOfReader() {
-        return this == READ || this == TIMED_SHARE;
     }
 
     /// Whether it is one of the modes of ordinary statements, no two of which conflict.

@@ -5,7 +5,6 @@ import io.quorate.common.env.Promise;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A session's hold on a lock, or its request for it. The mutable fields are guarded by the mutex of [NodeClaims].
@@ -39,10 +38,9 @@ public final class LocalClaim {
     }
 
     public sealed interface Outcome {
-        /// @param readers the sessions that a [deferring][Claim.State#DEFERRING] request has passed
-        record Granted(List<Integer> readers) implements Outcome {}
+        record Granted() implements Outcome {}
 
-        record Refused(List<Integer> blockers) implements Outcome {}
+        record Refused() implements Outcome {}
 
         /// The lease ended first.
         record Lost() implements Outcome {}

@@ -261,16 +261,7 @@ public final class LockClient {
 
     /// Lets a request pass those ahead of it.
     public void overtake(LocalClaim claim) {
-        claims.changeState(
-                claim,
-                state -> state == Claim.State.WAITING || state == Claim.State.DEFERRING,
-                Claim.State.OVERTAKING);
-        flush();
-    }
-
-    /// Lets the request of a schema change pass the transactions that have only read.
-    public void passReaders(LocalClaim claim) {
-        claims.changeState(claim, Claim.State::awaitsReaders, Claim.State.WAITING);
+        claims.overtake(claim);
         flush();
     }
 

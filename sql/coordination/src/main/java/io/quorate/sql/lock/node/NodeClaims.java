@@ -364,11 +364,11 @@ final class NodeClaims {
         run(() -> gone.forEach(claim -> lingering.put(claim, last)));
     }
 
-    /// Changes how a request waits, unless it has been decided.
-    void changeState(LocalClaim claim, Predicate<Claim.State> from, Claim.State to) {
+    /// Lets a waiting request pass those ahead of it.
+    void overtake(LocalClaim claim) {
         run(() -> {
-            if (from.test(claim.state)) {
-                claim.state = to;
+            if (claim.state == Claim.State.WAITING || claim.state == Claim.State.AWAITING_ALL) {
+                claim.state = Claim.State.OVERTAKING;
                 changed(claim.tag());
             }
         });
@@ -616,10 +616,7 @@ final class NodeClaims {
             dropQuietly(claim);
         }
         claim.outcome()
-                .complete(
-                        decision.isGranted()
-                                ? new Outcome.Granted(decision.blockers())
-                                : new Outcome.Refused(decision.blockers()));
+                .complete(decision.isGranted() ? new Outcome.Granted() : new Outcome.Refused());
     }
 
     /// Drops a claim without causing a report.

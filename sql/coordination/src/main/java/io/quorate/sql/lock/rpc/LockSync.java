@@ -78,7 +78,8 @@ public record LockSync(
 
     /// Repeated until the node reports the claim as held or no longer reports it.
     ///
-    /// @param blockers the sessions that caused a refusal, or that a deferring request has passed
+    /// @param blockers always empty from this host. An older host lists sessions, which no node uses
+    ///     unless it has asked for [Claim.State#DEFERRING]
     public record Decision(
             LockTag tag, long claim, boolean isGranted, List<@Fixed Integer> blockers) {}
 }

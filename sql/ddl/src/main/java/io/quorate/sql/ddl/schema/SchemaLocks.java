@@ -17,7 +17,6 @@ import io.quorate.sql.largeobject.LargeObject;
 import io.quorate.sql.largeobject.RoleLocks;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
-import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.tso.api.Timestamp;
@@ -331,12 +330,7 @@ public final class SchemaLocks {
         if (!tables.isEmpty()) {
             startBeforeWaiting();
         }
-        List<LockTag> tags = tables.stream().map(LockTag::relation).toList();
-        if (mode == TableLockMode.ALTER) {
-            locks.lockToAlter(tags, _ -> Claim.State.AWAITING_ALL);
-        } else {
-            locks.lockAll(tags, mode, Scope.TRANSACTION);
-        }
+        locks.lockAll(tables.stream().map(LockTag::relation).toList(), mode, Scope.TRANSACTION);
     }
 
     private void lockObjects(Collection<String> exclusive, Collection<String> shared) {

@@ -918,7 +918,6 @@ final class Body implements BodyRunner {
             Settings.TRANSACTION_MODES.forEach(name -> modes.put(name, settings.require(name)));
         }
         bodies.noteChange();
-        transactions.guard().readLocks().beforeEndInProcedure();
         if (commits) {
             runner.commits().commit();
         } else {

@@ -149,7 +149,7 @@ final class Batch {
         locks.releaseSince(
                 marks.getFirst().locks(),
                 (table, mode) -> !held.contains(ReadLocks.asPlanned(table, mode)));
-        // Unlike ACCESS SHARE, the locks of a transaction that has only read keep no change out.
+        // A single query has locked with READ, which keeps no schema change out.
         boolean beginsWriting = used.writes() && !expected.writes();
         List<Lock> late =
                 held.stream()
@@ -174,7 +174,7 @@ final class Batch {
     void endLeaves(int adopted, Set<Lock> needed) {
         releaseFrom(adopted);
         for (int i = 0; i < adopted; i++) {
-            readLocks.noteReads(schema, statements.get(i).locks());
+            guard.noteLocks(schema, statements.get(i).locks());
         }
         if (adopted == 0 || isRoutineRun()) {
             return;

@@ -95,14 +95,11 @@ public final class RowPortal implements QueryPortal {
                     return;
                 } catch (QuorateException error) {
                     close();
-                    if (Restart.of(error) == Restart.NEEDS_LEADER && elsewhere != Forwarding.NONE) {
-                        runner.noteRestart(error);
-                        run = () -> runner.forwardOrRun(statement, elsewhere);
-                    } else if (returnedRows == 0 && runner.undoOutdatedRead(error)) {
-                        run = () -> runner.forwardOrRun(statement, Forwarding.NONE);
-                    } else {
+                    if (Restart.of(error) != Restart.NEEDS_LEADER || elsewhere == Forwarding.NONE) {
                         throw error;
                     }
+                    runner.noteRestart(error);
+                    run = () -> runner.forwardOrRun(statement, elsewhere);
                 }
             }
         } finally {

@@ -174,7 +174,6 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     public boolean retryAfter(QuorateException error) {
         return switch (Restart.of(error)) {
             case NEWER_ROW, STALE_PLAN -> restartWithLocks() || restartTransaction(true);
-            case OUTDATED_READ -> false;
             case NEEDS_SESSION_TRANSACTION -> moveToSessionTransaction();
             // These are for a COPY, a DDL statement or a gateway around this statement.
             case STALE_PARTITION, STALE_CATALOG, NEEDS_GATEWAY, NEEDS_LEADER, NEEDS_SESSION ->

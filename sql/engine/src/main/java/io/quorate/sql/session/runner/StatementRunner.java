@@ -24,7 +24,6 @@ import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.internal.Transaction;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the queries and changes of a session. A statement takes these steps:
@@ -119,36 +118,7 @@ public final class StatementRunner {
         }
         PhysicalPlan physical = plan.physical();
         visibleSchema.requireWritable(physical, physical.kind().name());
-        if (plan.mayRunVolatileRoutine() && !physical.writes() && !block.isInRoutine()) {
-            guard.readLocks().allowRestart(transactions.undo());
-        }
         return runHere(statement, schema);
-    }
-
-    /// Runs a DO or CALL, again after [Restart#OUTDATED_READ].
-    public <T> T runRoutine(Supplier<T> statement) {
-        while (true) {
-            if (!block.isInRoutine()) {
-                guard.readLocks().allowRestart(transactions.undo());
-            }
-            try {
-                return statement.get();
-            } catch (QuorateException error) {
-                if (!undoOutdatedRead(error)) {
-                    throw error;
-                }
-            }
-        }
-    }
-
-    /// Undoes the client's statement after [Restart#OUTDATED_READ]. False if the error stands.
-    public boolean undoOutdatedRead(QuorateException error) {
-        if (block.isInRoutine() || !guard.readLocks().undoAfter(error)) {
-            return false;
-        }
-        noteRestart(error);
-        Cancellation.check();
-        return true;
     }
 
     /// Follows the statement's route. If that is closed, it notes so and follows the next.

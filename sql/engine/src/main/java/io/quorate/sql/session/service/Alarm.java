@@ -60,16 +60,6 @@ public final class Alarm {
         }
     }
 
-    /// Returns the time until the action runs; [Long#MAX_VALUE] if the alarm is not set.
-    public long leftNanos() {
-        lock.lock();
-        try {
-            return isSet ? Math.max(0, deadlineNanos - env.clock().nanos()) : Long.MAX_VALUE;
-        } finally {
-            lock.unlock();
-        }
-    }
-
     private void keep(Watch first) {
         for (Watch next = first; next != null; next = look()) {
             next.look().await(env, next.untilNanos() - env.clock().nanos());

@@ -72,11 +72,6 @@ public final class Cancels {
         timeout.set(nanos);
     }
 
-    /// Returns the time until the request's limit; [Long#MAX_VALUE] without one.
-    public long leftNanos() {
-        return timeout.leftNanos();
-    }
-
     private void expire() {
         lock.lock();
         try {

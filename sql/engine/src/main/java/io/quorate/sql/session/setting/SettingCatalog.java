@@ -116,7 +116,6 @@ final class SettingCatalog {
                 input -> DateStyles.accept(input.value(), input.current()));
         applied("constraint_exclusion", "partition", oneOf("partition", "on", "off"));
         applied(Configuration.DEFAULT_SETTING, "pg_catalog.english", TEXT);
-        applied("ddl_read_wait", "30s", ANY_MILLIS);
         // What DEFERRABLE asks for always holds: a read-only transaction cannot fail to serialize.
         applied("default_transaction_deferrable", "off", bool());
         applied("default_transaction_isolation", "read committed", ISOLATION);

@@ -4,7 +4,6 @@ import io.quorate.sql.parse.lex.BackslashStrings;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /// The parsed values of the settings that every statement reads. A timeout of 0 means none.
@@ -13,7 +12,6 @@ public record StatementSettings(
         long timeoutMillis,
         long transactionTimeoutMillis,
         long lockTimeoutMillis,
-        long ddlReadWaitMillis,
         long idleSessionMillis,
         long idleTransactionMillis,
         long workBytes,
@@ -38,9 +36,6 @@ public record StatementSettings(
     /// About 30 years, so that a deadline in nanoseconds cannot overflow.
     private static final long TIMEOUT_MILLIS_MAX = 1_000_000_000_000L;
 
-    /// The least time that a wait leaves before a timeout, unless that is over half of the timeout.
-    private static final long MARGIN_NANOS_MIN = 250_000_000;
-
     /// @param value looks up a setting by name
     static StatementSettings of(UnaryOperator<String> value) {
         return new StatementSettings(
@@ -48,7 +43,6 @@ public record StatementSettings(
                 millis(value.apply("statement_timeout")),
                 millis(value.apply("transaction_timeout")),
                 millis(value.apply("lock_timeout")),
-                millis(value.apply("ddl_read_wait")),
                 millis(value.apply("idle_session_timeout")),
                 millis(value.apply("idle_in_transaction_session_timeout")),
                 SettingCatalog.WORK_MEMORY.amount(value.apply("work_mem")) * 1024,
@@ -69,31 +63,6 @@ public record StatementSettings(
                 value.apply("statement_forwarding").equals("on"),
                 value.apply("tracing").equals("on"),
                 value.apply(BackslashStrings.SETTING).equals("on"));
-    }
-
-    /// Returns how long a reader and a schema change may wait for each other from now on. The wait
-    /// ends shortly before a timeout would fail the waiting statement.
-    ///
-    /// @param leftNanos until the running statement or transaction times out
-    /// @param isReader whether the reader waits, and not the change
-    public long ddlReadWaitNanos(long leftNanos, boolean isReader) {
-        long nanos = Math.min(TimeUnit.MILLISECONDS.toNanos(ddlReadWaitMillis), shortOf(leftNanos));
-        if (lockTimeoutMillis > 0) {
-            nanos = Math.min(nanos, shortOf(TimeUnit.MILLISECONDS.toNanos(lockTimeoutMillis)));
-        }
-        if (!isReader && idleTransactionMillis > 0) {
-            // The reader may be an idle connection of the same program, with the same settings.
-            nanos = Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(idleTransactionMillis) / 2);
-        }
-        return nanos;
-    }
-
-    /// Returns a timeout less the time that it keeps for the statement's own work.
-    private static long shortOf(long timeoutNanos) {
-        return timeoutNanos
-                - Math.min(
-                        timeoutNanos - timeoutNanos / 2,
-                        Math.max(timeoutNanos / 10, MARGIN_NANOS_MIN));
     }
 
     /// -1 for no limit.

@@ -41,11 +41,6 @@ public final class TransactionTimeout implements TransactionListener {
         limit(0);
     }
 
-    /// Returns the time until the timeout; [Long#MAX_VALUE] without one.
-    public long leftNanos() {
-        return alarm.leftNanos();
-    }
-
     private void limit(long millis) {
         if (millis != limitMillis) {
             limitMillis = millis;

@@ -178,11 +178,6 @@ public final class ActiveTransaction {
         return isOnStandby() ? standby.explain(error) : error;
     }
 
-    /// Whether `ddl_read_wait` lets the transaction's reads wait for schema changes.
-    boolean awaitsSchemaChanges() {
-        return settings.forStatements().ddlReadWaitMillis() > 0;
-    }
-
     public Isolation isolation() {
         Isolation chosen = settings.forStatements().isolation();
         return snapshot == Snapshot.AS_OF && chosen == Isolation.READ_COMMITTED

@@ -122,10 +122,6 @@ public final class AnalysisLocks {
         if (writes ? active.isReadOnly() : starter.mayReadStale()) {
             return;
         }
-        // Earlier reads are upgraded before any wait, as in the statement's run.
-        if (writes && (isAnyContended(named) || locks.hasContendedRead())) {
-            guard.readLocks().beginWriting();
-        }
         for (int i = 0; i < named.size(); i++) {
             lock(named.get(i), mayWrite);
         }

@@ -194,7 +194,7 @@ public final class SchemaGuard {
 
     /// Waits for a table lock.
     public void lock(NestedTables.Lock lock) {
-        readLocks.lock(lock);
+        locks.lock(lock.tag(), readLocks.modeOf(lock), SessionLocks.Scope.TRANSACTION);
     }
 
     /// Takes a table lock unless that means waiting for another session.
@@ -371,8 +371,13 @@ public final class SchemaGuard {
     }
 
     private void noteLockedReads(Schema bound, CompiledPlan plan) {
-        readLocks.noteReads(bound, plan.locks().named());
-        readLocks.noteReads(bound, plan.locks().implied());
+        noteLocks(bound, plan.locks().named());
+        noteLocks(bound, plan.locks().implied());
+    }
+
+    /// Records the reads of a statement that holds these locks.
+    public void noteLocks(Schema bound, List<NestedTables.Lock> planned) {
+        readLocks.noteReads(bound, planned, fixed != null || ofCaller != null);
     }
 
     /// As [#admit], for work that reads tables without a plan.

@@ -270,8 +270,6 @@ final class SnapshotSchema {
     private boolean isUsed(long relation) {
         return Stream.of(
                         TableLockMode.READ,
-                        TableLockMode.TIMED_SHARE,
-                        TableLockMode.YIELDING_SHARE,
                         TableLockMode.ACCESS_SHARE,
                         TableLockMode.ROW_SHARE,
                         TableLockMode.ROW_EXCLUSIVE)

@@ -98,7 +98,6 @@ public final class TransactionCompletion {
             if (open != null) {
                 listeners.forEach(TransactionListener::beforeCommit);
                 checkDeferred.run();
-                guard.readLocks().beforeCommit();
                 // A deferred trigger may have changed the schema.
                 own = active.changes();
                 temporary.beforeCommit();

@@ -415,9 +415,7 @@ public final class StatementDispatcher implements ClientStatements {
                             portals.forwarder()
                                     .runRoutine(
                                             new Invocation(handle, values, 0),
-                                            () ->
-                                                    runner.runRoutine(() ->
-                                                            calls.run(handle, values, context))));
+                                            () -> calls.run(handle, values, context)));
             case Statement.Unsupported other ->
                     throw DdlErrors.unsupported(other.command(), other.position());
             case Query _, DataStatement _ -> throw Check.unreachable("it has a plan");

@@ -92,7 +92,7 @@ class FlashbackTest {
         admin.run("ALTER TABLE t SPLIT AT (2), (3)");
         String regions = "SHOW REGIONS FROM TABLE t";
         int split = admin.ask(regions).split(", ", -1).length;
-        other.run("SET ddl_read_wait = 0; BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE t");
+        other.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
         admin.run("DROP TABLE t; FLASHBACK TABLE t TO BEFORE DROP");
         assertThat(admin.ask(regions).split(", ", -1))
                 .as("a copy would lie in one region")

@@ -167,17 +167,14 @@ enum Difference implements Explanation {
         }
     },
 
-    /// A schema change and a query do not wait for each other if the query's transaction cannot write, or if PostgreSQL
-    /// deadlocks. Nor does a change that keeps the rows wait for a query once its transaction has written.
+    /// A schema change and a query do not wait for each other if the query's transaction cannot write.
     /// A query with an older snapshot reads the rows that the change has replaced, where PostgreSQL finds none.
-    /// In each case, a transaction that has read replaced rows must not commit a write.
+    /// A transaction that has read replaced rows must not commit a write.
     QUERY_BESIDE_DDL {
         @Override
         History remove(History history, Oracle oracle) {
-            return history.replace(
-                            event -> locksTooLate(history, event, oracle),
-                            Difference::forcedFailure)
-                    .replace(event -> mayIgnoreDdl(history, event, oracle), Difference::skipped);
+            return history.replace(event -> locksTooLate(history, event), Difference::forcedFailure)
+                    .replace(event -> mayIgnoreDdl(history, event), Difference::skipped);
         }
     },
 
@@ -226,8 +223,6 @@ enum Difference implements Explanation {
 
     private static final Pattern REPLACES_ROWS =
             Pattern.compile("TRUNCATE|DROP TABLE|RENAME|DETACH| TYPE |VIEW|random");
-    private static final Pattern AWAITS_READERS =
-            Pattern.compile("TRUNCATE|DROP TABLE|RENAME TO|DETACH| TYPE |VIEW|PARTITION OF|random");
     private static final Pattern KEEPS_ROWS =
             Pattern.compile(" ADD |DROP (CONSTRAINT|INDEX|TRIGGER)|PARTITION OF|FUNCTION");
     private static final Pattern CALLS_FUNCTION = Pattern.compile("^SELECT \\w+\\(\\d*\\)$");
@@ -270,55 +265,20 @@ enum Difference implements Explanation {
                         && history.concurrentWith(event).anyMatch(Difference::writes));
     }
 
-    /// Whether it failed because a migration passed its transaction's read.
-    /// A stable function also locks after its snapshot. PostgreSQL then finds a rewritten table empty.
-    private static boolean locksTooLate(History history, Event event, Oracle oracle) {
-        if (!event.failedWith("40001")) {
-            return false;
-        }
-        List<Event> migrations =
-                concurrentDdl(history, event)
-                        .flatMap(ddl -> history.transactionOf(ddl).stream())
-                        .toList();
-        boolean isOutdated =
-                migrations.stream()
-                        .filter(history::commits)
-                        .anyMatch(other ->
-                                other.matches(REPLACES_ROWS) || other.step().kind() == Kind.WRITE);
-        if (event.step().kind() == Kind.QUERY) {
-            return isOutdated && waitedInFunction(event);
-        }
-        if (!deadlocks(oracle) && history.before(event).noneMatch(Difference::waitedInFunction)) {
-            return false;
-        }
-        if (event.step().kind() == Kind.BOUNDARY) {
-            return isOutdated && deadlocks(oracle);
-        }
-        boolean closesCycle =
-                migrations.stream()
-                        .anyMatch(other ->
-                                other.step().kind() != Kind.BOUNDARY
-                                        && other.isRunningAt(event.end()));
-        return (isOutdated || closesCycle) && followsUnlockedQuery(history, event);
-    }
-
-    /// Whether a transaction that had written made a change that keeps the rows, after this one's first query.
-    private static boolean isPassedByWriter(History history, Event event) {
-        return concurrentDdl(history, event)
-                .filter(ddl -> !ddl.matches(AWAITS_READERS))
-                .filter(ddl -> history.before(ddl).anyMatch(Difference::writes))
-                .anyMatch(ddl ->
-                        history.transactionOf(event).stream()
-                                .anyMatch(own ->
-                                        own.step().kind() == Kind.QUERY && own.end() <= ddl.end()));
+    /// Whether it failed because a stable function locked a table after its snapshot, and a migration
+    /// had replaced the rows. PostgreSQL then finds the table empty.
+    private static boolean locksTooLate(History history, Event event) {
+        return event.failedWith("40001")
+                && concurrentDdl(history, event)
+                        .anyMatch(ddl -> history.commits(ddl) && ddl.matches(REPLACES_ROWS))
+                && (event.step().kind() == Kind.QUERY
+                        ? waitedInFunction(event)
+                        : followsUnlockedQuery(history, event)
+                                && history.before(event).anyMatch(Difference::waitedInFunction));
     }
 
     private static boolean waitedInFunction(Event event) {
         return event.waited() && event.matches(CALLS_FUNCTION);
-    }
-
-    private static boolean deadlocks(Oracle oracle) {
-        return oracle.saw(theirs -> theirs.failedWith("40P01"));
     }
 
     private static boolean cannotWrite(History history, Event query) {
@@ -326,15 +286,13 @@ enum Difference implements Explanation {
         return first.equals(query) || first.step().sql().equals("BEGIN READ ONLY");
     }
 
-    private static boolean mayIgnoreDdl(History history, Event event, Oracle oracle) {
+    private static boolean mayIgnoreDdl(History history, Event event) {
         return event.step().kind() == Kind.QUERY
                 && !event.failed()
                 && precedesWrites(history, event)
                 && (cannotWrite(history, event)
                         || !history.settings(event).isolation().equals(Schedule.READ_COMMITTED)
-                        || waitedInFunction(event)
-                        || isPassedByWriter(history, event)
-                        || deadlocks(oracle))
+                        || waitedInFunction(event))
                 && concurrentDdl(history, event)
                         .anyMatch(ddl ->
                                 ddl.matches(KEEPS_ROWS)
