@@ -42,7 +42,6 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// A commit with less of its lease left renews it first.
     private static final long COMMIT_MARGIN_MILLIS = 500;
 
-    private static final Outcome GRANTED = new Outcome.Granted();
     private static final List<LockSpace> SPACES = List.of(LockSpace.values());
 
     private final ClusterLocks cluster;
@@ -218,18 +217,6 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// The same for locks of different modes, in the map's order.
     public void lockAll(Map<LockTag, TableLockMode> modes, Scope scope) {
-        tryInOrder(modes, scope).forEach(key -> lock(key.tag(), key.mode(), scope));
-    }
-
-    /// Declares that the transaction will need an exclusive lock for short moments. Its other
-    /// requests to the host then try to reserve that lock for the node, which delays no other
-    /// session by more than the host's recall.
-    public void reserve(LockTag.CatalogObject tag) {
-        reserved = tag;
-    }
-
-    /// Takes locks up to the first that is contended, and returns the rest.
-    private Deque<Key> tryInOrder(Map<LockTag, TableLockMode> modes, Scope scope) {
         Deque<Key> missing = new ArrayDeque<>();
         for (Map.Entry<LockTag, TableLockMode> wanted : modes.entrySet()) {
             Hold hold = holdOf(wanted.getKey(), wanted.getValue());
@@ -244,15 +231,21 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         Deque<LocalClaim> tries = new ArrayDeque<>();
         try (LockWaiter waiter = newWaiter()) {
             missing.forEach(key -> tries.add(request(key.tag(), key.mode(), Claim.State.TRYING)));
-            while (!tries.isEmpty()
-                    && outcomeOf(tries.getFirst(), waiter) instanceof Outcome.Granted) {
+            while (!tries.isEmpty() && outcomeOf(tries.getFirst(), waiter) == Outcome.GRANTED) {
                 extend(adopt(tries.removeFirst()), scope);
                 missing.removeFirst();
             }
         } finally {
             release(List.copyOf(tries));
         }
-        return missing;
+        missing.forEach(key -> lock(key.tag(), key.mode(), scope));
+    }
+
+    /// Declares that the transaction will need an exclusive lock for short moments. Its other
+    /// requests to the host then try to reserve that lock for the node, which delays no other
+    /// session by more than the host's recall.
+    public void reserve(LockTag.CatalogObject tag) {
+        reserved = tag;
     }
 
     /// Hides the session's later waits from the deadlock detector, so that no other session becomes their victim. Its
@@ -269,7 +262,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// Waits until the sessions that hold a conflicting lock now have released it. Blocks nobody.
     public void awaitHolders(LockTag tag, TableLockMode mode) {
-        while (await(request(tag, mode, Claim.State.OBSERVING)) instanceof Outcome.Lost) {
+        while (await(request(tag, mode, Claim.State.OBSERVING)) == Outcome.LOST) {
             requireHeld();
         }
     }
@@ -386,12 +379,12 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         Hold hold = holdOf(tag, mode);
         while (hold == null) {
             LocalClaim claim = request(tag, mode, state);
-            switch (claim.isLocal() ? GRANTED : await(claim)) {
-                case Outcome.Granted() -> hold = adopt(claim);
-                case Outcome.Refused() -> {
+            switch (claim.isLocal() ? Outcome.GRANTED : await(claim)) {
+                case GRANTED -> hold = adopt(claim);
+                case REFUSED -> {
                     return false;
                 }
-                case Outcome.Lost() -> requireHeld();
+                case LOST -> requireHeld();
             }
         }
         extend(hold, scope);
@@ -439,7 +432,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     }
 
     private static Outcome outcomeOf(LocalClaim claim, LockWaiter waiter) {
-        return claim.isLocal() ? GRANTED : waiter.await(claim);
+        return claim.isLocal() ? Outcome.GRANTED : waiter.await(claim);
     }
 
     private LockWaiter newWaiter() {

@@ -10,7 +10,11 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,12 +22,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.PGConnection;
 
-/// Statements that wait for a migration which changes their result columns.
+/// Statements that wait for a migration which changes their result columns, and an application that
+/// runs through many migrations.
 @ExtendWith(ClusterExtension.class)
 class BesideMigrationTest {
     private static final String CHANGE =
             "ALTER TABLE migrated DROP title, ALTER id TYPE bigint,"
                     + " ADD views int DEFAULT 7, ADD tag text DEFAULT 'new'";
+
+    private static final List<String> MIGRATIONS =
+            List.of(
+                    "ALTER TABLE migrated ADD c%d int DEFAULT 1",
+                    "ALTER TABLE migrated ADD CHECK (n >= -%d)",
+                    "ALTER TABLE migrated ALTER title TYPE text USING title || %d",
+                    "ALTER TABLE migrated ADD u%d uuid DEFAULT gen_random_uuid()",
+                    "ALTER TABLE migrated ADD UNIQUE (title), ALTER title SET DEFAULT %d");
 
     private final TestCluster cluster;
     private final Connection migration;
@@ -98,6 +111,58 @@ class BesideMigrationTest {
                             SQLException.class, () -> Rows.execute(client, "EXECUTE everything"));
             assertThat(refused.getSQLState()).isEqualTo("0A000");
         }
+    }
+
+    @Test
+    void requestsThatReadAndThenWriteSurviveTwentyMigrations() throws Exception {
+        Rows.execute(migration, "ALTER TABLE migrated ADD n int DEFAULT 0");
+        AtomicBoolean isOver = new AtomicBoolean();
+        AtomicInteger committed = new AtomicInteger();
+        List<FutureTask<Void>> clients =
+                Stream.generate(() -> new FutureTask<Void>(() -> request(isOver, committed)))
+                        .limit(3)
+                        .toList();
+        clients.forEach(Thread::startVirtualThread);
+        try {
+            for (int i = 0; i < 20; i++) {
+                int before = committed.get();
+                while (committed.get() == before && clients.stream().noneMatch(Future::isDone)) {
+                    Thread.yield();
+                }
+                Rows.execute(
+                        migration,
+                        "BEGIN",
+                        "CREATE TABLE IF NOT EXISTS migrated_log (id int)",
+                        "INSERT INTO migrated_log VALUES (%d)".formatted(i),
+                        MIGRATIONS.get(i % MIGRATIONS.size()).formatted(i),
+                        "UPDATE migrated SET n = n",
+                        "COMMIT");
+            }
+        } finally {
+            isOver.set(true);
+        }
+        for (FutureTask<Void> client : clients) {
+            client.get();
+        }
+        Rows.execute(migration, "DROP TABLE migrated_log");
+        assertThat(Rows.query(migration, "SELECT n FROM migrated")).containsExactly("" + committed);
+    }
+
+    /// Runs transactions that read the table and then write it. None is repeated after an error.
+    private Void request(AtomicBoolean isOver, AtomicInteger committed) throws SQLException {
+        try (Connection client = cluster.connect();
+                PreparedStatement read = client.prepareStatement("SELECT n FROM migrated");
+                PreparedStatement write =
+                        client.prepareStatement("UPDATE migrated SET n = n + 1")) {
+            client.setAutoCommit(false);
+            while (!isOver.get()) {
+                assertThat(rowsOf(read)).hasSize(1);
+                write.executeUpdate();
+                client.commit();
+                committed.incrementAndGet();
+            }
+        }
+        return null;
     }
 
     private <T> T duringMigration(Connection client, Callable<T> work) throws Exception {

@@ -47,6 +47,11 @@ final class RoleCodecTest {
                         Map.of(0L, Map.of("work_mem", "8MB"), 5L, Map.of("search_path", "a, b")));
         assertThat(role.password().matches("pencil")).as("the example of RFC 7677").isTrue();
         assertThat(RoleCodec.readRole(RoleCodec.write(role))).isEqualTo(role);
+
+        Map<String, String> removed = Map.of("ddl_read_wait", "0");
+        assertThat(RoleCodec.readRole(RoleCodec.write(role.withSettings(6, removed))))
+                .as("the value of a removed setting is dropped")
+                .isEqualTo(role);
     }
 
     @Test

@@ -37,13 +37,11 @@ public final class LocalClaim {
         void advisoryLocksLost();
     }
 
-    public sealed interface Outcome {
-        record Granted() implements Outcome {}
-
-        record Refused() implements Outcome {}
-
+    public enum Outcome {
+        GRANTED,
+        REFUSED,
         /// The lease ended first.
-        record Lost() implements Outcome {}
+        LOST
     }
 
     LocalClaim(

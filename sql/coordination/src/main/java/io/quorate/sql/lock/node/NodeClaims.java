@@ -615,8 +615,7 @@ final class NodeClaims {
             // It is in nobody's way at the host, so the next report is soon enough.
             dropQuietly(claim);
         }
-        claim.outcome()
-                .complete(decision.isGranted() ? new Outcome.Granted() : new Outcome.Refused());
+        claim.outcome().complete(decision.isGranted() ? Outcome.GRANTED : Outcome.REFUSED);
     }
 
     /// Drops a claim without causing a report.
@@ -653,7 +652,7 @@ final class NodeClaims {
         for (Map<Long, LocalClaim> onTag : claims.values()) {
             for (LocalClaim claim : onTag.values()) {
                 if (claim.state != Claim.State.HELD) {
-                    claim.outcome().complete(new Outcome.Lost());
+                    claim.outcome().complete(Outcome.LOST);
                 } else if (space == LockSpace.ADVISORY) {
                     claim.owner.advisoryLocksLost();
                 }

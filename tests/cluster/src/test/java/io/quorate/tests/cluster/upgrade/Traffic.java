@@ -54,6 +54,13 @@ final class Traffic {
                     "CREATE INDEX ON member (score) WHERE score % 2 = 0",
                     "INSERT INTO member SELECT i, 'First' || i, i FROM generate_series(1, 30) i",
                     "ALTER TABLE member SPLIT AT (10), (20)");
+            // The new release lacks this setting, and must serve its logins, calls and delegates.
+            client.run(
+                    "ALTER SYSTEM SET ddl_read_wait = '41s'",
+                    "ALTER ROLE ALL SET ddl_read_wait = '42s'",
+                    "ALTER DATABASE quorate SET ddl_read_wait = '43s'",
+                    "ALTER ROLE quorate SET ddl_read_wait = '44s'",
+                    "CREATE FUNCTION patient() RETURNS int SET ddl_read_wait = '45s' RETURN 1");
         }
     }
 
@@ -63,6 +70,8 @@ final class Traffic {
         onEachNode("row locks", Traffic::rowLocks);
         onEachNode("deadlock", Traffic::deadlock);
         onEachNode("table locks", Traffic::tableLocks);
+        onEachNode("a migration beside readers", this::migrationBesideReaders);
+        onEachNode("a removed setting", Traffic::removedSetting);
         onEachNode("queries", Traffic::queries);
         onEachNode("sequences", Traffic::sequences);
         onEachNode("notifications", Traffic::notifications);
@@ -182,6 +191,42 @@ final class Traffic {
         CompletableFuture<String> waiter = waiting(b, "SELECT pg_advisory_xact_lock(1)", a);
         a.run("COMMIT");
         expect(waiter.join(), Client.SUCCESS);
+    }
+
+    /// A migration waits for a reader that goes on to write, and then a reader waits for a migration.
+    private void migrationBesideReaders(Client a, Client b) throws SQLException {
+        String table = newName();
+        String scale = "UPDATE %s SET n = n * 100".formatted(table);
+        String increment = "UPDATE %s SET n = n + 1".formatted(table);
+        a.run("CREATE TABLE %s AS SELECT 1 AS n".formatted(table), "BEGIN", "TABLE " + table);
+        b.run("BEGIN");
+        CompletableFuture<String> change =
+                waiting(b, "ALTER TABLE %s ADD CHECK (n > 0)".formatted(table), a);
+        a.run(increment, "COMMIT");
+        expect(change.join(), Client.SUCCESS);
+        b.run(scale);
+
+        a.run("BEGIN");
+        CompletableFuture<String> read = waiting(a, "TABLE " + table, b);
+        b.run("COMMIT");
+        expect(read.join(), Client.SUCCESS);
+        a.run(increment, "COMMIT");
+        assertThat(b.value("TABLE " + table)).isEqualTo("201");
+        b.run("DROP TABLE " + table);
+    }
+
+    /// A node that lacks the setting shows none of its stored values.
+    private static void removedSetting(Client a, Client b) throws SQLException {
+        assertThat(a.value("SELECT patient()")).isEqualTo("1");
+        if (b.sqlState("SHOW ddl_read_wait").equals("42704")) {
+            String stored =
+                    """
+                    SELECT count(*) FROM (SELECT setconfig FROM pg_db_role_setting
+                        UNION ALL SELECT proconfig FROM pg_proc WHERE proname = 'patient') s (c)
+                    WHERE c::text LIKE '%ddl_read_wait%'
+                    """;
+            assertThat(b.value(stored)).isEqualTo("0");
+        }
     }
 
     private static void queries(Client a, Client b) throws SQLException {
