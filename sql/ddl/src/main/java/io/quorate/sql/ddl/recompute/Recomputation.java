@@ -19,7 +19,6 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.collation.IndexCollations;
-import io.quorate.sql.ddl.recompute.Staleness.Occasion;
 import io.quorate.sql.ddl.recompute.Staleness.Outdated;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -264,7 +263,7 @@ public final class Recomputation {
                         name,
                         () -> {
                             closures.forEach(each -> requireTrust(each, oid));
-                            if (staleness.occasion() != Occasion.STATEMENT) {
+                            if (!(staleness instanceof StatementChanges)) {
                                 announce(name, causes);
                             }
                             IndexRebuilds.recompute(oid, index, session);
@@ -374,16 +373,22 @@ public final class Recomputation {
     }
 
     private void announce(String object, List<Outdated> causes) {
+        boolean hasNewRules = causes.stream().anyMatch(each -> each.has(Aspect.RULES));
+        String cause =
+                hasNewRules
+                        ? "the values of PostgreSQL "
+                                + changes.known().database().valuesVersion().major()
+                        : staleness.cause();
         boolean hasNewCode =
-                staleness.occasion() == Occasion.RESTORE
-                        && causes.stream()
-                                .allMatch(each -> each.has(Aspect.CODE) && !each.has(Aspect.RULES));
+                !(staleness instanceof StatementChanges)
+                        && !hasNewRules
+                        && causes.stream().allMatch(each -> each.has(Aspect.CODE));
         session.notice(
                 "00000",
                 hasNewCode
                         ? object
                                 + " is rebuilt, since a function or text search configuration that it uses has changed"
-                        : object + " is rebuilt for " + staleness.causeOf(causes));
+                        : object + " is rebuilt for " + cause);
     }
 
     private String described(Outdated outdated) {

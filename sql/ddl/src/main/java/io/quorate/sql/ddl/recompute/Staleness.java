@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.dependency.Computation;
+import io.quorate.sql.catalog.dependency.Computation.Kind;
 import io.quorate.sql.catalog.dependency.DefinitionFingerprint;
 import io.quorate.sql.catalog.dependency.DefinitionFingerprint.Aspect;
 import io.quorate.sql.catalog.dependency.DependencyClosure;
@@ -19,41 +20,28 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumSet;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the computations whose stored results are outdated by the step from an earlier schema to
 /// the session's. A computation is outdated if the [DefinitionFingerprint] of its [DependencyClosure] differs.
-public final class Staleness {
-    private final DdlSession session;
-    private final Occasion occasion;
+public abstract class Staleness {
+    private static final Set<Aspect> ALL = Set.of(Aspect.values());
+
+    final DdlSession session;
 
     /// The session's database with the rules under which the tables were filled.
     private final Schema formerRules;
 
-    private final Collection<TableDescriptor> candidates;
-    private final Function<Computation, Set<Aspect>> changes;
-    private final String cause;
-
-    /// Null unless the occasion is a statement.
-    private final @Nullable StatementChanges statement;
-
-    /// What has led from the earlier schema to the present one.
-    enum Occasion {
-        STATEMENT,
-        NEW_VALUES,
-        RESTORE
-    }
-
     /// A computation, and how the definitions behind it have changed.
     record Outdated(Computation computation, Set<Aspect> aspects, DependencyClosure closure) {
-        Computation.Kind kind() {
+        Kind kind() {
             return computation.kind();
         }
 
@@ -62,34 +50,14 @@ public final class Staleness {
         }
     }
 
-    private Staleness(
-            DdlSession session,
-            Occasion occasion,
-            Schema formerRules,
-            Collection<TableDescriptor> candidates,
-            Function<Computation, Set<Aspect>> changes,
-            String cause,
-            @Nullable StatementChanges statement) {
-        this.statement = statement;
+    Staleness(DdlSession session, Schema formerRules) {
         this.session = session;
-        this.occasion = occasion;
         this.formerRules = formerRules;
-        this.candidates = candidates;
-        this.changes = changes;
-        this.cause = cause;
     }
 
     /// Compares the schema that a DDL statement leaves with the one that it found.
     public static Staleness ofStatement(Schema before, DdlSession session) {
-        StatementChanges statement = new StatementChanges(before, session);
-        return new Staleness(
-                session,
-                Occasion.STATEMENT,
-                session.changes().known(),
-                statement.candidates(),
-                statement::changesOf,
-                statement.cause(),
-                statement);
+        return new StatementChanges(before, session);
     }
 
     /// Compares the session's database with the same objects under another database's rules.
@@ -98,14 +66,19 @@ public final class Staleness {
     public static Staleness ofValues(DatabaseDescriptor other, DdlSession session) {
         Schema live = session.changes().known();
         Schema former = withRulesOf(other, session.changes());
-        return new Staleness(
-                session,
-                Occasion.NEW_VALUES,
-                former,
-                DefinitionFingerprint.differInRules(former, live) ? live.tables() : List.of(),
-                _ -> Set.of(Aspect.RULES),
-                valuesOf(live),
-                null);
+        return new Staleness(session, former) {
+            @Override
+            Collection<TableDescriptor> candidates() {
+                return DefinitionFingerprint.differInRules(former, live)
+                        ? live.tables()
+                        : List.of();
+            }
+
+            @Override
+            Set<Aspect> changesOf(Computation computation) {
+                return Set.of(Aspect.RULES);
+            }
+        };
     }
 
     /// Compares restored tables with their originals.
@@ -128,26 +101,26 @@ public final class Staleness {
                         each);
             }
         }
-        return new Staleness(
-                session,
-                Occasion.RESTORE,
-                withRulesOf(past.database(), session.changes()),
-                tables,
-                now -> {
-                    Computation old =
-                            earlier.get(
-                                    List.<Object>of(now.kind(), now.definer().oid(), now.sql()));
-                    // A live domain may have other checks, which the restore has found weaker.
-                    return old == null
-                            ? Set.of()
-                            : DefinitionFingerprint.of(
-                                            DependencyClosure.of(now, live).closed(), IdMap.SAME)
-                                    .changesSince(
-                                            DefinitionFingerprint.of(
-                                                    DependencyClosure.of(old, past).closed(), ids));
-                },
-                "the present definitions",
-                null);
+        return new Staleness(session, withRulesOf(past.database(), session.changes())) {
+            @Override
+            Collection<TableDescriptor> candidates() {
+                return tables;
+            }
+
+            @Override
+            Set<Aspect> changesOf(Computation now) {
+                Computation old =
+                        earlier.get(List.<Object>of(now.kind(), now.definer().oid(), now.sql()));
+                // A live domain may have other checks, which the restore has found weaker.
+                return old == null
+                        ? Set.of()
+                        : DefinitionFingerprint.of(
+                                        DependencyClosure.of(now, live).closed(), IdMap.SAME)
+                                .changesSince(
+                                        DefinitionFingerprint.of(
+                                                DependencyClosure.of(old, past).closed(), ids));
+            }
+        };
     }
 
     private static Schema withRulesOf(DatabaseDescriptor source, SchemaTransaction changes) {
@@ -164,78 +137,79 @@ public final class Staleness {
                 .schemaWith(live.oid(), changes.temporary().mark().objects());
     }
 
-    private static String valuesOf(Schema live) {
-        return "the values of PostgreSQL " + live.database().valuesVersion().major();
+    /// Lists the changes that outdate the results of a computation.
+    ///
+    /// As in PostgreSQL, a stored column keeps what an earlier body of a routine has computed, such
+    /// as the tax of an old invoice. Rows may fail a check that is not immutable without any change.
+    private static Set<Aspect> outdatedBy(Kind kind, boolean hasRoutine, boolean isImmutable) {
+        return switch (kind) {
+            case INDEX, PARTITION_KEY -> ALL;
+            case GENERATED_COLUMN -> hasRoutine ? Set.of(Aspect.RULES, Aspect.COLLATION) : ALL;
+            case CHECK -> isImmutable ? ALL : Set.of(Aspect.RULES);
+            case DOMAIN_CHECK -> isImmutable ? ALL : Set.of();
+        };
     }
 
-    /// Whether changes call for new values in a stored column. As in PostgreSQL, a column keeps what
-    /// an earlier body of a routine has computed, such as the tax of an old invoice. So one that
-    /// calls a routine follows only new rules and collations.
+    /// Whether changes call for new values in a stored column.
     public static boolean needsNewValues(Set<Aspect> changes, DependencyClosure closure) {
-        return changes.contains(Aspect.RULES)
-                || changes.contains(Aspect.COLLATION)
-                || (!changes.isEmpty() && !closure.hasRoutine());
+        return !Collections.disjoint(
+                changes, outdatedBy(Kind.GENERATED_COLUMN, closure.hasRoutine(), true));
     }
+
+    /// Lists the tables whose results may be outdated.
+    abstract Collection<TableDescriptor> candidates();
+
+    /// Returns how the definitions behind a computation have changed.
+    abstract Set<Aspect> changesOf(Computation computation);
 
     /// Whether a statement has only created, dropped or renamed objects.
     boolean changesOnlyNames() {
-        return statement != null && statement.changesOnlyNames();
+        return false;
     }
 
-    /// Whether a computation is known to use a changed definition, and not only one of its name.
+    /// Whether a computation uses a changed definition under any search path.
     boolean isCertain(Outdated outdated) {
-        return statement == null || statement.isCertain(outdated.computation());
+        return true;
     }
 
-    /// See [StatementChanges#onlyAddsDistantNames].
+    /// Whether a statement has only added names, in schemas that a computation is not known to search.
     boolean onlyAddsDistantNames(Outdated outdated) {
-        return statement != null && statement.onlyAddsDistantNames(outdated.computation());
+        return false;
     }
 
-    Occasion occasion() {
-        return occasion;
-    }
-
-    /// Returns what notices say that an object is rebuilt for.
-    String causeOf(List<Outdated> outdated) {
-        return outdated.stream().anyMatch(each -> each.has(Aspect.RULES))
-                ? valuesOf(session.changes().known())
-                : cause;
+    /// Describes the change of definitions, for notices.
+    String cause() {
+        return "the present definitions";
     }
 
     /// Returns the outdated computations of each table that has some, by its oid.
     Map<Long, List<Outdated>> find() {
         Schema live = session.changes().known();
         Map<Long, List<Outdated>> found = new TreeMap<>();
-        for (TableDescriptor table : candidates) {
+        for (TableDescriptor table : candidates()) {
             for (Computation computation :
                     table.isPartitioned() ? List.<Computation>of() : Computation.in(table, live)) {
                 Cancellation.step();
-                Set<Aspect> aspects = aspectsOf(computation, table);
-                if (aspects.isEmpty()) {
-                    continue;
-                }
-                DependencyClosure closure = DependencyClosure.of(computation, live);
-                if (computation.kind() != Computation.Kind.GENERATED_COLUMN
-                        || needsNewValues(aspects, closure)) {
-                    found.computeIfAbsent(table.oid(), _ -> new ArrayList<>())
-                            .add(new Outdated(computation, aspects, closure));
+                Outdated outdated = examine(computation, table, live);
+                if (outdated != null) {
+                    found.computeIfAbsent(table.oid(), _ -> new ArrayList<>()).add(outdated);
                 }
             }
         }
         return found;
     }
 
-    private Set<Aspect> aspectsOf(Computation computation, TableDescriptor table) {
-        Set<Aspect> aspects = EnumSet.noneOf(Aspect.class);
-        aspects.addAll(changes.apply(computation));
+    /// Returns how a computation is outdated, or null if its results still hold.
+    private @Nullable Outdated examine(
+            Computation computation, TableDescriptor table, Schema live) {
+        Set<Aspect> aspects = new HashSet<>(changesOf(computation));
         if (aspects.isEmpty()) {
-            return aspects;
+            return null;
         }
         // The rules need no list of changed functions: the binder makes something else of a call.
         Expr now = bind(computation, table, session.definitions());
         if (aspects.contains(Aspect.RULES)
-                && (!DefinitionFingerprint.differInRules(formerRules, session.changes().known())
+                && (!DefinitionFingerprint.differInRules(formerRules, live)
                         || (!Exprs.callsRoutine(now)
                                 && now.equals(
                                         bind(
@@ -244,15 +218,10 @@ public final class Staleness {
                                                 session.definitionsIn(formerRules)))))) {
             aspects.remove(Aspect.RULES);
         }
-        // Stored rows may fail a check that is not immutable without any change.
-        boolean isCheck =
-                computation.kind() == Computation.Kind.CHECK
-                        || computation.kind() == Computation.Kind.DOMAIN_CHECK;
-        if (isCheck && !Exprs.isImmutable(now)) {
-            aspects.retainAll(
-                    computation.kind() == Computation.Kind.CHECK ? Set.of(Aspect.RULES) : Set.of());
-        }
-        return aspects;
+        DependencyClosure closure = DependencyClosure.of(computation, live);
+        aspects.retainAll(
+                outdatedBy(computation.kind(), closure.hasRoutine(), Exprs.isImmutable(now)));
+        return aspects.isEmpty() ? null : new Outdated(computation, aspects, closure);
     }
 
     private Expr bind(Computation computation, TableDescriptor table, DefinitionBinder binder) {

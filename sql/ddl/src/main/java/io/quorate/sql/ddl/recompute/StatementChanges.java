@@ -30,10 +30,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A quoted body resolves its names at each call. So its results can change with a definition, and
 /// also when an object takes a name or gives it up.
-final class StatementChanges {
+final class StatementChanges extends Staleness {
     private final Schema before;
     private final Schema after;
-    private final DdlSession session;
 
     /// The objects that have another definition or a new name, as they are now.
     private final List<CatalogObject> changed = new ArrayList<>();
@@ -49,8 +48,8 @@ final class StatementChanges {
     private String cause = "";
 
     StatementChanges(Schema before, DdlSession session) {
+        super(session, session.changes().known());
         this.before = before;
-        this.session = session;
         after = session.changes().known();
         after.objects()
                 .changesSince(before.objects())
@@ -66,6 +65,7 @@ final class StatementChanges {
     }
 
     /// Lists the tables that the statement has found and kept, and whose results it may have changed.
+    @Override
     Collection<TableDescriptor> candidates() {
         Map<Long, TableDescriptor> tables = new TreeMap<>();
         Collection<TableDescriptor> ofChanged =
@@ -81,6 +81,7 @@ final class StatementChanges {
         return tables.values();
     }
 
+    @Override
     Set<Aspect> changesOf(Computation computation) {
         // A role may give any name to the objects of its own schema, whatever others' bodies say.
         boolean guesses =
@@ -119,24 +120,28 @@ final class StatementChanges {
                                                         computation.sql(), column.name()));
     }
 
+    @Override
     boolean changesOnlyNames() {
         return changesOnlyNames;
     }
 
-    /// Whether a computation uses a changed definition under any search path.
-    boolean isCertain(Computation computation) {
+    @Override
+    boolean isCertain(Outdated outdated) {
         return !changesOnlyNames
-                && !DefinitionFingerprint.liveChanges(computation, before, after, false).isEmpty();
+                && !DefinitionFingerprint.liveChanges(outdated.computation(), before, after, false)
+                        .isEmpty();
     }
 
-    /// Whether the statement has only added names, in schemas that a computation is not known to search.
-    boolean onlyAddsDistantNames(Computation computation) {
+    @Override
+    boolean onlyAddsDistantNames(Outdated outdated) {
         return changesOnlyNames
                 && unnamed.isEmpty()
-                && DefinitionFingerprint.liveChanges(computation, before, after, false).isEmpty();
+                && DefinitionFingerprint.liveChanges(outdated.computation(), before, after, false)
+                        .isEmpty();
     }
 
     /// Describes the first change, for notices.
+    @Override
     String cause() {
         return cause;
     }
