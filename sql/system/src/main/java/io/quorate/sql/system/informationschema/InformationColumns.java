@@ -25,7 +25,6 @@ import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.type.DeclaredSize;
 import io.quorate.sql.type.SqlType;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -197,9 +196,7 @@ public final class InformationColumns {
                     continue;
                 }
                 for (CommentTarget input :
-                        new LinkedHashSet<>(
-                                DependencyGraph.columns(
-                                        new Reference.Columns(sql, false), table))) {
+                        DependencyGraph.columns(new Reference.Columns(sql, false), table)) {
                     rows.row()
                             .visibleTo(Readers.owners(table))
                             .setDatabase("table_catalog")
