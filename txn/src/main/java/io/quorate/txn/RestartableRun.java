@@ -17,10 +17,6 @@ final class RestartableRun {
     /// then change them. After this many runs it keeps its snapshot, and rechecks the rows that have changed.
     private static final int RUNS_WITHOUT_RECHECK = 2;
 
-    /// The classes of errors that outdated rows do not cause.
-    private static final Set<String> INDEPENDENT_OF_ROWS =
-            Set.of("08", "40", "55", "57", "58", "XX");
-
     /// Bounds the memory of `skipped`.
     private static final int SKIPPED_KEYS_MAX = 1_024;
 
@@ -53,7 +49,7 @@ final class RestartableRun {
             statement.run();
             requireCurrent();
         } catch (QuorateException error) {
-            if (isStale && !INDEPENDENT_OF_ROWS.contains(error.code().sqlState().substring(0, 2))) {
+            if (isStale && error.code().mayDependOnRows()) {
                 throw Conflicts.newerRow(true);
             }
             throw error;

@@ -164,6 +164,20 @@ public enum ErrorCode {
     INVALID_XML_CONTENT("2200N"),
     EXCLUSION_VIOLATION("23P01");
 
+    /// What is at fault for an error. Code that catches errors decides by this.
+    public enum Fault {
+        /// A value: it is malformed, violates a constraint, or makes a routine fail.
+        DATA,
+        /// The text of the statement, or the definition of an object that it uses.
+        DEFINITION,
+        /// A lack of memory or disk.
+        RESOURCES,
+        /// The state of the transaction, or its conflict with another.
+        TRANSACTION,
+        /// A lost connection, a cancel, a shutdown, an I/O error, lost history, a bug or corruption.
+        CLUSTER
+    }
+
     private final String sqlState;
 
     ErrorCode(String sqlState) {
@@ -173,6 +187,29 @@ public enum ErrorCode {
     /// Five characters, the first two its class.
     public String sqlState() {
         return sqlState;
+    }
+
+    public Fault fault() {
+        return switch (sqlState.substring(0, 2)) {
+            case "20", "21", "22", "23", "2F", "39", "44", "P0" -> Fault.DATA;
+            case "53" -> Fault.RESOURCES;
+            case "25", "40" -> Fault.TRANSACTION;
+            case "08", "57", "58", "72", "XX" -> Fault.CLUSTER;
+            default ->
+                    this == LOCK_NOT_AVAILABLE || this == OBJECT_IN_USE
+                            ? Fault.TRANSACTION
+                            : Fault.DEFINITION;
+        };
+    }
+
+    /// Whether the data or a definition is at fault, so that the same work would fail again.
+    public boolean isDeterministic() {
+        return fault() == Fault.DATA || fault() == Fault.DEFINITION;
+    }
+
+    /// Whether other rows could have avoided the error, also by taking less memory or disk.
+    public boolean mayDependOnRows() {
+        return isDeterministic() || fault() == Fault.RESOURCES;
     }
 
     /// Whether values were to blame that something was computed from.

@@ -310,8 +310,7 @@ public final class DefinitionUpgrade {
 
     /// Reports an error in a definition or its data. Any other error, such as a cancel, ends the statement.
     private void skip(String what, QuorateException error) {
-        if (!List.of("0A", "22", "23", "3F", "42")
-                .contains(error.code().sqlState().substring(0, 2))) {
+        if (!error.code().isDeterministic()) {
             throw error;
         }
         warnings.add(what + " was not upgraded: " + error.message());

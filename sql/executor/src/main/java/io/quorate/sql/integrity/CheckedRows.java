@@ -87,10 +87,7 @@ record CheckedRows(
         try {
             return revalidation.apply(stored.values());
         } catch (QuorateException error) {
-            // Data exceptions, constraint violations and a routine's RAISE are about the row. A
-            // cancellation is not.
-            String state = error.code().sqlState();
-            if (state.startsWith("22") || state.startsWith("23") || state.startsWith("P0")) {
+            if (error.code().fault() == ErrorCode.Fault.DATA) {
                 throw corrupt(error.message(), stored).withObject(error.object());
             }
             throw error;

@@ -83,7 +83,7 @@ final class InlinedBody {
                     ? bound
                     : null;
         } catch (QuorateException error) {
-            if (!error.code().sqlState().matches("42...|22...|0A000|3F000")) {
+            if (!error.code().isDeterministic()) {
                 throw error;
             }
             // The body does not fit here, or has an error that the call reports with its context.

@@ -44,9 +44,6 @@ public final class StoredOids {
 
     private static final Set<Integer> PLAIN_OID = Set.of(SqlType.OID.oid());
 
-    /// The SQLSTATE classes of bad values, missing objects and RAISE.
-    private static final Set<String> EXPRESSION_ERRORS = Set.of("22", "3F", "42", "P0");
-
     private final Mapping mapping;
     private final DdlSession session;
 
@@ -223,7 +220,7 @@ public final class StoredOids {
                         table, session.changes(), translate.andThen(session.hiddenColumns(table)));
             }
         } catch (QuorateException error) {
-            if (!EXPRESSION_ERRORS.contains(error.sqlState().substring(0, 2))) {
+            if (!error.code().isDeterministic()) {
                 throw error;
             }
             throw refusal(

@@ -44,10 +44,6 @@ import java.util.stream.Stream;
 /// - A quoted body names an object that is missing, as between the DROP and the CREATE of a function
 ///   that it calls. The statement that brings the name back rebuilds the index.
 public final class Recomputation {
-    /// The classes of SQLSTATE that blame the transaction or the cluster. A user's function may raise any other.
-    private static final Set<String> FATAL_CLASSES =
-            Set.of("08", "25", "40", "53", "57", "58", "72", "XX");
-
     private final long oid;
     private final Staleness staleness;
     private final DdlSession session;
@@ -83,9 +79,7 @@ public final class Recomputation {
 
     /// Whether a statement can go on after a failure to evaluate stored code.
     public static boolean blamesDefinition(QuorateException failure) {
-        return Restart.of(failure) == null
-                && failure.code() != ErrorCode.LOCK_NOT_AVAILABLE
-                && !FATAL_CLASSES.contains(failure.sqlState().substring(0, 2));
+        return Restart.of(failure) == null && failure.code().isDeterministic();
     }
 
     /// Adds to `search_path` the schemas that the table's quoted bodies need. The caller's path may

@@ -202,7 +202,7 @@ public final class StandardBodies {
         try {
             return work.get();
         } catch (QuorateException error) {
-            if (!error.code().sqlState().matches("42...|22...|0A000|3F000")) {
+            if (!error.code().isDeterministic()) {
                 throw error;
             }
             return otherwise;

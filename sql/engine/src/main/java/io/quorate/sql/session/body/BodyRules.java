@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Which statements a routine may run, and which errors it may handle.
 public final class BodyRules {
-    /// Lost connections, cancels and shutdowns, I/O errors, a snapshot that is too old, bugs and corruption.
-    private static final Set<String> UNHANDLED_CLASSES = Set.of("08", "57", "58", "72", "XX");
-
     /// Missing features, the limits of a node, and session state such as `currval`.
     private static final List<String> DELEGATE_ERRORS = List.of("0A", "53", "54", "55000");
 
@@ -152,7 +149,7 @@ public final class BodyRules {
             case SERIALIZATION_FAILURE ->
                     transactions.active().isolation() != Isolation.READ_COMMITTED
                             && !transactions.block().isAlone();
-            default -> !UNHANDLED_CLASSES.contains(error.code().sqlState().substring(0, 2));
+            default -> error.code().fault() != ErrorCode.Fault.CLUSTER;
         };
     }
 }

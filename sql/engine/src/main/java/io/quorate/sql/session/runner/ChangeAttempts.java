@@ -2,6 +2,7 @@ package io.quorate.sql.session.runner;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.ErrorCode.Fault;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.sql.catalog.Schema;
@@ -19,7 +20,6 @@ import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.Transaction;
-import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +36,6 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
 
     /// How often it runs again as a deadlock's victim. A cycle through a lock of its session comes back each time.
     private static final int DEADLOCK_RETRIES = 2;
-
-    /// The SQLSTATEs, or their classes, of errors that the values of a row cause.
-    private static final List<String> ROW_ERRORS = List.of("21", "22", "23", "42501", "44", "P0");
 
     private final StatementRunner runner;
     private final ActiveTransaction active;
@@ -128,7 +125,8 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                             } catch (QuorateException error) {
                                 // PostgreSQL meets a duplicate before it looks at the next row, or
                                 // at a foreign key.
-                                if (ROW_ERRORS.stream().anyMatch(error.sqlState()::startsWith)
+                                if ((error.code().fault() == Fault.DATA
+                                                || error.code() == ErrorCode.INSUFFICIENT_PRIVILEGE)
                                         && error.code() != ErrorCode.UNIQUE_VIOLATION) {
                                     context.transaction().statement().checkInserts();
                                 }

@@ -9,7 +9,6 @@ import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.SqlType;
 import java.util.Collections;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the invocations of a correlated subquery that has a [GroupedPlan].
@@ -22,11 +21,6 @@ public final class GroupedRuns implements Frame.Resource {
     public interface Matches {
         RowSource read();
     }
-
-    /// The SQLSTATE classes of errors that a row's values can cause: besides data exceptions, those
-    /// of domains, of names that are looked up, of routines, and of a lack of memory or disk.
-    private static final Set<String> VALUE_ERROR_CLASSES =
-            Set.of("0A", "20", "21", "22", "23", "2F", "39", "3D", "3F", "42", "53", "54", "P0");
 
     private final PlanNode single;
     private final GroupedPlan grouped;
@@ -175,7 +169,7 @@ public final class GroupedRuns implements Frame.Resource {
     }
 
     private static void requireErrorOfValues(QuorateException failure) {
-        if (!VALUE_ERROR_CLASSES.contains(failure.code().sqlState().substring(0, 2))) {
+        if (!failure.code().mayDependOnRows()) {
             throw failure;
         }
     }

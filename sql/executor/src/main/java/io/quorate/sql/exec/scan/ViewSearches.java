@@ -23,10 +23,6 @@ final class ViewSearches {
     /// The set of a longer array would take memory that is not counted, and save little.
     private static final int ELEMENTS_MAX = 16_384;
 
-    /// The SQLSTATE classes that a subquery raises again when it is run again, unlike a conflict or a timeout: too many rows, bad
-    /// data, bad names, and errors of PL/pgSQL.
-    private static final Set<String> REPEATABLE_ERRORS = Set.of("21", "22", "3F", "42", "P0");
-
     /// Stands for the value of an operand that failed.
     private enum Unknown {
         VALUE
@@ -72,9 +68,7 @@ final class ViewSearches {
             return frame.evaluate(operand, Evaluator.NO_ROW);
         } catch (QuorateException failure) {
             Cancellation.check();
-            if (!operand.subplans().isEmpty()
-                    && REPEATABLE_ERRORS.stream()
-                            .noneMatch(failure.code().sqlState()::startsWith)) {
+            if (!operand.subplans().isEmpty() && !failure.code().isDeterministic()) {
                 throw failure;
             }
             // Another condition may protect the operand. If none does, the filter raises the error.
