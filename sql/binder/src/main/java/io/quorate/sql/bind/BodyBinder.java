@@ -31,6 +31,7 @@ import io.quorate.sql.stored.Normalizer.RereadTimes;
 import io.quorate.sql.stored.Resolution;
 import io.quorate.sql.stored.TextBodies;
 import io.quorate.sql.type.ExtensionTypes;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts the `RETURN` or `BEGIN ATOMIC` body of one routine to its stored form and back.
 public final class BodyBinder {
-    /// Lower oids are those of built-in objects.
-    private static final long FIRST_ASSIGNED = 16_384;
-
     private final Functions functions;
     private final BindContext context;
     private final int clusterVersion;
@@ -158,7 +156,8 @@ public final class BodyBinder {
     private List<Use> uses(Set<Use> targets) {
         return targets.stream()
                 .filter(target ->
-                        target.object() >= FIRST_ASSIGNED || ExtensionTypes.has(target.object()))
+                        target.object() >= SqlType.FIRST_USER_OID
+                                || ExtensionTypes.has(target.object()))
                 .filter(target -> target.object() != routine.oid())
                 .toList();
     }

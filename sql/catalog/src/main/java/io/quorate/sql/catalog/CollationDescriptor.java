@@ -2,6 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.codec.Added;
 import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.collation.LibcLocales;
@@ -20,8 +21,6 @@ public record CollationDescriptor(
         @Added(1) boolean isNondeterministic,
         @Added(2) boolean followsGlibc)
         implements CatalogObject.InSchema {
-    private static final long USER_OIDS = 16_384;
-
     /// Predefined collations from here on are numbered by ICU's list of locales.
     private static final long LISTED_OIDS = 12_000;
 
@@ -65,7 +64,7 @@ public record CollationDescriptor(
     }
 
     public static boolean isPredefined(long oid) {
-        return oid < USER_OIDS;
+        return oid < SqlType.FIRST_USER_OID;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.sql.catalog;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +28,6 @@ public record OperatorDescriptor(
         boolean hashes,
         boolean merges)
         implements CatalogObject.InSchema {
-    private static final long USER_OIDS = 16_384;
-
     public OperatorDescriptor {
         operandTypes = List.copyOf(operandTypes);
     }
@@ -41,7 +40,9 @@ public record OperatorDescriptor(
 
     /// Whether a commutator or negator is set, and was not dropped.
     public static boolean exists(long oid, Schema catalog) {
-        return oid != 0 && (oid < USER_OIDS || catalog.object(oid) instanceof OperatorDescriptor);
+        return oid != 0
+                && (oid < SqlType.FIRST_USER_OID
+                        || catalog.object(oid) instanceof OperatorDescriptor);
     }
 
     public boolean isShell() {

@@ -2,6 +2,7 @@ package io.quorate.sql.version;
 
 import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.type.ResourceLines;
+import io.quorate.sql.type.SqlType;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Locale;
@@ -24,14 +25,13 @@ public enum BuiltIn {
     /// By name.
     EXTENSION;
 
-    private static final long FIRST_USER_OID = 16_384;
     private static final Map<Key, Integer> RELEASED = readReleased();
 
     private record Key(BuiltIn kind, String id) {}
 
     /// 0 for a user's object, and for the binder's own functions, whose oids are negative.
     public int since(long oid) {
-        return oid > 0 && oid < FIRST_USER_OID ? since(Long.toString(oid)) : 0;
+        return oid > 0 && oid < SqlType.FIRST_USER_OID ? since(Long.toString(oid)) : 0;
     }
 
     public int since(String name) {

@@ -1,5 +1,7 @@
 package io.quorate.sql.function;
 
+import io.quorate.sql.type.SqlType;
+
 /// The variants of built-in functions and operators whose results depend on the database. An
 /// implementation learns from [Signature#revision] which is called.
 ///
@@ -38,8 +40,6 @@ public final class Revisions {
         }
     }
 
-    private static final int BUILT_IN_OIDS = 16_384;
-
     /// `date_trunc` with a time zone, whose variant differs only in being immutable.
     public static final int ZONED_DATE_TRUNC = 1284;
 
@@ -52,7 +52,7 @@ public final class Revisions {
     public static Revision revisionOf(int oid) {
         if (oid < 0) {
             for (Revision each : Revision.values()) {
-                if (oid > each.offset && oid < each.offset + BUILT_IN_OIDS) {
+                if (oid > each.offset && oid < each.offset + SqlType.FIRST_USER_OID) {
                     return each;
                 }
             }

@@ -25,7 +25,8 @@ public record SqlType(
         @Nullable SqlType element,
         int typmod,
         List<Field> fields) {
-    private static final int USER_OIDS = 16_384;
+    /// The lowest oid of a user's object of any kind. Those of built-in objects are lower.
+    public static final int FIRST_USER_OID = 16_384;
 
     /// A field of a composite type.
     ///
@@ -259,7 +260,7 @@ public record SqlType(
 
     /// Whether [#fields] are all the fields of its values. The row type of a table without columns has none.
     public boolean hasKnownFields() {
-        return !fields.isEmpty() || (kind == TypeKind.RECORD && oid >= USER_OIDS);
+        return !fields.isEmpty() || (kind == TypeKind.RECORD && oid >= FIRST_USER_OID);
     }
 
     public boolean isPolymorphic() {

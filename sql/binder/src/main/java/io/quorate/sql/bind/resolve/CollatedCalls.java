@@ -60,15 +60,13 @@ public record CollatedCalls(Binding binding) {
     private static final Pattern EXTREME =
             Pattern.compile("(text|bpchar|citext|array)_(larger|smaller)");
 
-    private static final int USER_OIDS = 16_384;
-
     /// The built-in operator that a callee is or implements; empty for none.
     static String symbolOf(Callee callee) {
         SqlOperator operator = callee.operator();
         if (callee.isUserDefined()) {
             return "";
         }
-        if (operator != null && operator.oid() < USER_OIDS) {
+        if (operator != null && operator.oid() < SqlType.FIRST_USER_OID) {
             return operator.symbol();
         }
         Matcher name = OF_OPERATOR.matcher(callee.name());

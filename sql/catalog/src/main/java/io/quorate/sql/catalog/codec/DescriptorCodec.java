@@ -99,9 +99,6 @@ public final class DescriptorCodec {
     private static final int IS_RANGE = 4;
     private static final int IS_MULTIRANGE = 8;
 
-    /// The first oid of users' objects.
-    private static final int USER_OIDS = 16_384;
-
     /// Replaces the modifier of a system relation's row type, which is written like a user's type despite its oid.
     private static final int SYSTEM_ROW_TYPE = -2;
 
@@ -579,9 +576,10 @@ public final class DescriptorCodec {
     /// read without the other descriptors.
     public static void writeType(SqlType type, ByteWriter out) {
         out.putInt(type.oid());
-        boolean isSystemRow = type.oid() < USER_OIDS && Types.byOid(type.oid()) == null;
+        boolean isSystemRow =
+                type.oid() < SqlType.FIRST_USER_OID && Types.byOid(type.oid()) == null;
         out.putInt(isSystemRow ? SYSTEM_ROW_TYPE : type.typmod());
-        if (isSystemRow || type.oid() >= USER_OIDS) {
+        if (isSystemRow || type.oid() >= SqlType.FIRST_USER_OID) {
             SqlType element = type.isArray() ? type.element() : null;
             SqlType itself = element == null ? type : element;
             boolean isComposite = itself.kind() == TypeKind.RECORD;
@@ -614,7 +612,7 @@ public final class DescriptorCodec {
     public static SqlType readType(ByteReader in) {
         int oid = in.getInt();
         int typmod = in.getInt();
-        if (oid >= USER_OIDS || typmod == SYSTEM_ROW_TYPE) {
+        if (oid >= SqlType.FIRST_USER_OID || typmod == SYSTEM_ROW_TYPE) {
             int kind = in.getByte();
             int ownOid = in.getInt();
             String name = in.getString();

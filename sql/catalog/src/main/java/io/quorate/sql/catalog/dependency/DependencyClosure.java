@@ -40,9 +40,6 @@ import java.util.regex.Pattern;
 /// each other. This is the only walk of those dependencies: [DefinitionFingerprint] says whether the objects
 /// have changed, and [Dependents] finds the tables that a change can reach.
 public final class DependencyClosure {
-    /// Objects with lower oids are built in.
-    private static final long USER_OIDS = 16_384;
-
     /// The operators that most bodies apply to built-in types.
     private static final Pattern COMMON_OPERATOR = Pattern.compile("[-+*/<>=!|]{1,2}");
 
@@ -186,7 +183,7 @@ public final class DependencyClosure {
         }
         RowField.of(computation.definer(), schema)
                 .forEach(each -> inputs.put(each.name(), each.type()));
-        inputs.values().removeIf(type -> type.oid() < USER_OIDS);
+        inputs.values().removeIf(type -> type.oid() < SqlType.FIRST_USER_OID);
         if (inputs.isEmpty() && !computation.sql().contains(BoundSql.SCHEMA)) {
             return;
         }
@@ -226,7 +223,7 @@ public final class DependencyClosure {
     }
 
     private boolean hasType(long oid) {
-        return oid < USER_OIDS || objects.containsKey(elementOf(oid));
+        return oid < SqlType.FIRST_USER_OID || objects.containsKey(elementOf(oid));
     }
 
     /// Adds what a member uses. A new kind of object has to state that here.
@@ -343,7 +340,9 @@ public final class DependencyClosure {
 
     private void add(long oid, int field, boolean isRead) {
         CatalogObject object =
-                oid < USER_OIDS || (isRead && !followsReads) ? null : schema.object(elementOf(oid));
+                oid < SqlType.FIRST_USER_OID || (isRead && !followsReads)
+                        ? null
+                        : schema.object(elementOf(oid));
         if (object != null) {
             Member member = new Member(object.oid(), field, isRead);
             objects.put(object.oid(), object);

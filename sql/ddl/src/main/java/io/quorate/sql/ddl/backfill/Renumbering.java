@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.stored.BoundIds;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +17,6 @@ import java.util.function.UnaryOperator;
 
 /// Gives the objects of a database new ids, for a copy of it: ids are unique in the cluster.
 public final class Renumbering implements IdMap {
-    /// Lower ids are built in, and the same in every database.
-    private static final long FIRST_ASSIGNED = 16_384;
-
     private final Map<Long, Long> newIds = new TreeMap<>();
 
     private final BoundIds boundSql;
@@ -94,7 +92,7 @@ public final class Renumbering implements IdMap {
     private record Collector(Map<Long, Long> found) implements IdMap {
         @Override
         public long id(long old) {
-            if (old >= FIRST_ASSIGNED && old < TableDescriptor.ARRAY_OID_OFFSET) {
+            if (old >= SqlType.FIRST_USER_OID && old < TableDescriptor.ARRAY_OID_OFFSET) {
                 found.put(old, old);
             }
             return old;

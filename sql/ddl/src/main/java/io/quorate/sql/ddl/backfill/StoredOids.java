@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// number, so it is never changed. If it names a copied object, the copy of a template fails. A
 /// restore keeps the number, as `pg_restore` does, since nobody can change the source any more.
 public final class StoredOids {
-    private static final long FIRST_USER_OID = 16_384;
-
     /// The types that can name a user's object.
     private static final Set<Integer> TYPES =
             Set.of(
@@ -241,7 +239,9 @@ public final class StoredOids {
 
     private static @Nullable Object translated(
             Set<Integer> types, SqlType type, @Nullable Object value, Mapping mapping) {
-        if (value instanceof Long oid && oid >= FIRST_USER_OID && types.contains(type.oid())) {
+        if (value instanceof Long oid
+                && oid >= SqlType.FIRST_USER_OID
+                && types.contains(type.oid())) {
             return Objects.requireNonNullElse(mapping.newOid(oid), oid);
         }
         if (value instanceof SqlArray array && holds(types, type)) {

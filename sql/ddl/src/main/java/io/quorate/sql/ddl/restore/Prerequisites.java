@@ -39,6 +39,7 @@ import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.textsearch.Dictionary;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,9 +56,6 @@ import org.jspecify.annotations.Nullable;
 /// What the definitions of restored objects refer to, foreign keys and roles aside. An object that the live database has is
 /// used as it is, if it still fits. A missing table or extension fails the restore. Other missing objects are restored too.
 final class Prerequisites {
-    /// Lower oids are those of built-in objects.
-    private static final long USER_OIDS = 16_384;
-
     private final RestoreSource source;
     private final Schema past;
     private final Schema live;
@@ -173,7 +171,7 @@ final class Prerequisites {
             if (need.isRequired()) {
                 requireExtension(provided.extension().name());
             }
-        } else if (oid < USER_OIDS
+        } else if (oid < SqlType.FIRST_USER_OID
                 || settled.contains(oid)
                 || restored.contains(oid)
                 || (owner != null && restored.contains(owner.oid()))) {

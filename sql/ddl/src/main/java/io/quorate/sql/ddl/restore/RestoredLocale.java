@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// after cluster version 5 differ even with the same locale: in the classes of JSON paths, and for a locale of the C library
 /// also in the order and classes of text. Where both have the order of code points, `Recomputation` follows the classes of text.
 record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
-    private static final long USER_OIDS = 16_384;
-
     void requireSameLocale() {
         if (differsInText()
                 && !(past.name().equals(live.name())
@@ -160,7 +158,7 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
         IcuLocale locale = Collation.localeOf(collation);
         return collation != null
                 && (collation.isDefault() ? differsInText() : differsInPredefined())
-                && collation.oid() < USER_OIDS
+                && collation.oid() < SqlType.FIRST_USER_OID
                 && locale != null
                 && locale.isLibc();
     }

@@ -29,6 +29,7 @@ import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
+import io.quorate.sql.type.SqlType;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -45,9 +46,6 @@ final class CatalogDiff {
     static final String COMMENT = "comment";
     static final String PRIVILEGES = "privileges";
     private static final String ROLE = "role";
-
-    /// Objects with lower oids are built in and never change.
-    private static final long USER_OIDS = 16_384;
 
     private final Catalog before;
     private final Catalog after;
@@ -228,7 +226,8 @@ final class CatalogDiff {
         targets.addAll(without(usesOnlyIn(is, was), usesOnlyIn(was, is)));
         targets.removeIf(target -> is.oids().contains(target.object()));
         for (Use target : targets) {
-            if (target.object() >= USER_OIDS || before.database(target.object()) != null) {
+            if (target.object() >= SqlType.FIRST_USER_OID
+                    || before.database(target.object()) != null) {
                 footprint.shared().add(Footprint.object(target.object()));
             }
             if (before.table(target.object()) != null) {
@@ -347,7 +346,7 @@ final class CatalogDiff {
         database.extensions().forEach(each -> depend(traits, each.namespace()));
         database.extensions().stream()
                 .map(CatalogObject::oid)
-                .filter(each -> each >= USER_OIDS)
+                .filter(each -> each >= SqlType.FIRST_USER_OID)
                 .forEach(traits.oids()::add);
         database.searchConfigurations().forEach(each -> depend(traits, each.owner()));
         return traits;

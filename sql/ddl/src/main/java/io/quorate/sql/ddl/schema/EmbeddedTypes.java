@@ -21,8 +21,6 @@ import java.util.Set;
 
 /// Keeps the copies of a type that descriptors embed in step with the type.
 public final class EmbeddedTypes {
-    private static final int FIRST_USER_OID = 16_384;
-
     private EmbeddedTypes() {}
 
     /// Puts a type, and everything that is of it, in the place of the one with the same oid.
@@ -114,7 +112,7 @@ public final class EmbeddedTypes {
             return replacement.withTypmod(type.typmod());
         }
         SqlType element = type.element();
-        if (element != null && element.oid() >= FIRST_USER_OID) {
+        if (element != null && element.oid() >= SqlType.FIRST_USER_OID) {
             SqlType changed = substituted(element, part, replacement);
             if (RangeTypes.isRangeOrMultirange(type)) {
                 return RangeTypes.withElement(type, changed);

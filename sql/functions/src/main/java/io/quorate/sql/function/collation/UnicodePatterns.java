@@ -18,8 +18,6 @@ public final class UnicodePatterns {
     private static final int UNICODE_FAST_OFFSET = -1_800_000_000;
     private static final int ASCII_OFFSET = -1_900_000_000;
 
-    private static final int BUILT_IN_OIDS = 16_384;
-
     private UnicodePatterns() {}
 
     /// Whether the function's second argument is a regular expression, or a pattern that becomes one.
@@ -45,7 +43,7 @@ public final class UnicodePatterns {
     public static CharClasses classesOf(int oid) {
         if (oid < 0) {
             for (CharClasses classes : CharClasses.values()) {
-                if (oid > offsetOf(classes) && oid < offsetOf(classes) + BUILT_IN_OIDS) {
+                if (oid > offsetOf(classes) && oid < offsetOf(classes) + SqlType.FIRST_USER_OID) {
                     return classes;
                 }
             }
