@@ -2,28 +2,33 @@ package io.quorate.sql.catalog.copy;
 
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
+import java.util.function.LongUnaryOperator;
 
 /// Replaces the ids in a descriptor that is copied or restored: oids, storage numbers and sequence counters, also inside types and
 /// bound SQL. The oids of roles stay.
 public interface IdMap {
     /// Keeps all ids.
-    IdMap SAME =
-            new IdMap() {
-                @Override
-                public long id(long old) {
-                    return old;
-                }
+    IdMap SAME = outsideSql(old -> old);
 
-                @Override
-                public String expression(String sql) {
-                    return sql;
-                }
+    /// Returns a map that replaces ids with a function, and leaves bound SQL as it is.
+    static IdMap outsideSql(LongUnaryOperator ids) {
+        return new IdMap() {
+            @Override
+            public long id(long old) {
+                return ids.applyAsLong(old);
+            }
 
-                @Override
-                public String statement(String sql) {
-                    return sql;
-                }
-            };
+            @Override
+            public String expression(String sql) {
+                return sql;
+            }
+
+            @Override
+            public String statement(String sql) {
+                return sql;
+            }
+        };
+    }
 
     /// Returns the id in the copy. 0 and built-in oids stay.
     long id(long old);

@@ -28,7 +28,7 @@ public final class Renumbering implements IdMap {
     /// @param allocate gives the first of so many unused ids
     public Renumbering(Schema source, List<CatalogObject> objects, IntToLongFunction allocate) {
         boundSql = new BoundIds(source, this::id);
-        objects.forEach(object -> object.renumbered(new Collector(newIds)));
+        objects.forEach(object -> object.renumbered(IdMap.outsideSql(this::collect)));
         changesIds = !newIds.isEmpty();
         if (changesIds) {
             // In the same order, which is that of listings and messages.
@@ -88,24 +88,11 @@ public final class Renumbering implements IdMap {
         return changesIds ? boundSql.replaceIn(sql, true) : sql;
     }
 
-    /// Collects the ids outside bound SQL, and changes none.
-    private record Collector(Map<Long, Long> found) implements IdMap {
-        @Override
-        public long id(long old) {
-            if (old >= SqlType.FIRST_USER_OID && old < TableDescriptor.ARRAY_OID_OFFSET) {
-                found.put(old, old);
-            }
-            return old;
+    /// Notes an id that needs a new one, and returns it unchanged.
+    private long collect(long old) {
+        if (old >= SqlType.FIRST_USER_OID && old < TableDescriptor.ARRAY_OID_OFFSET) {
+            newIds.put(old, old);
         }
-
-        @Override
-        public String expression(String sql) {
-            return sql;
-        }
-
-        @Override
-        public String statement(String sql) {
-            return sql;
-        }
+        return old;
     }
 }
