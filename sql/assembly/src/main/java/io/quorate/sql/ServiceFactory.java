@@ -12,10 +12,10 @@ import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.store.CatalogStore;
-import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.placement.StoragePlacement;
 import io.quorate.sql.ddl.region.PlacementCache;
+import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.ClusterUsage;
@@ -121,11 +121,12 @@ record ServiceFactory(
 
         TemporaryFiles files = new TemporaryFiles(env.disk(), env.metrics());
         MemoryQueue queue = new MemoryQueue(env, memory.claimBytesMax(), memory.heap().total());
-        DdlExecutor ddl = new DdlExecutor(schemas, meta, regions);
         Sequences sequences = new Sequences(env, transactions);
         Binder binder = new Binder(FUNCTIONS);
         ClusterUsage usage = new ClusterUsage(schemas, transactions, meta::nodes, locks::isHost);
-        DdlStatements ddlStatements = new DdlStatements(ddl, schemas, meta, sessions, sequences);
+        DdlStatements ddlStatements =
+                new DdlStatements(
+                        new RegionAdmin(env, regions, meta), schemas, meta, sessions, sequences);
         StatisticsKeeper statistics = statistics(jobs, usage, locks, schemas, binder);
         Planner planner = basePlanner.with(new IndexEnds(schemas));
         Planning planning = new Planning(binder, planner, new PlanCache(limits.heap()));
@@ -177,7 +178,6 @@ record ServiceFactory(
                         regions,
                         schemas,
                         new History(transactions, regions, schemas, meta),
-                        ddl,
                         ddlStatements,
                         tools,
                         statistics,

@@ -248,65 +248,10 @@ public final class StatementPrivileges {
             case TableStatement.CreateIndex create ->
                     requireOwner(ObjectKind.TABLE, create.table())
                             .forEach(this::requireCreateBeside);
-            case TableStatement.AlterTable alter -> {
-                List<Securable> objects = requireOwner(ObjectKind.TABLE, alter.name());
-                alter.actions().forEach(action -> objects.forEach(object -> alter(object, action)));
-                if (!alter.only()
-                        && named.relation(alter.name()) instanceof TableDescriptor table
-                        && alter.actions().stream()
-                                .anyMatch(action ->
-                                        table.isPartitioned()
-                                                ? changesPartitions(action, table)
-                                                : reachesChildren(action))) {
-                    Hierarchy.tree(table, schema)
-                            .forEach(each -> principal.requireOwner(Securable.of(each)));
-                }
-            }
+            // Each action checks the rest when it is bound.
+            case TableStatement.AlterTable alter -> requireOwner(ObjectKind.TABLE, alter.name());
             default -> throw superuserOnly("run this statement");
         }
-    }
-
-    /// Whether an action changes the columns or checks of the partitions. As in PostgreSQL, their
-    /// indexes, foreign keys and triggers follow the parent whoever owns them.
-    private static boolean changesPartitions(AlterAction action, TableDescriptor table) {
-        return switch (action) {
-            case AlterAction.AddColumn _,
-                    AlterAction.DropColumn _,
-                    AlterAction.RenameColumn _,
-                    AlterAction.AlterType _,
-                    AlterAction.SetDefault _,
-                    AlterAction.DropDefault _,
-                    AlterAction.SetNotNull _,
-                    AlterAction.DropNotNull _,
-                    AlterAction.DropExpression _,
-                    AlterAction.ColumnHint _ ->
-                    true;
-            case AlterAction.AddConstraint(Constraint.Key key, _) ->
-                    key.primary()
-                            && key.columns().stream()
-                                    .map(name -> table.column(name.text()))
-                                    .anyMatch(column -> column != null && !column.notNull());
-            case AlterAction.AddConstraint(Constraint added, _) ->
-                    added instanceof Constraint.Check || added instanceof Constraint.NotNullOn;
-            case AlterAction.DropConstraint drop -> isCheckOrNotNull(drop.name(), table);
-            case AlterAction.RenameConstraint rename -> isCheckOrNotNull(rename.from(), table);
-            default -> false;
-        };
-    }
-
-    private static boolean isCheckOrNotNull(Name constraint, TableDescriptor table) {
-        return table.notNullNamed(constraint.text()) != null
-                || table.checks().stream().anyMatch(each -> each.name().equals(constraint.text()));
-    }
-
-    private static boolean reachesChildren(AlterAction action) {
-        return !(action instanceof AlterAction.RenameTo
-                || action instanceof AlterAction.SetSchema
-                || action instanceof AlterAction.OwnerTo
-                || action instanceof AlterAction.SetRowSecurity
-                || action instanceof AlterAction.SetReplicaIdentity
-                || action instanceof AlterAction.Inherit
-                || action instanceof AlterAction.NoInherit);
     }
 
     private void check(ObjectStatement statement) {
@@ -445,10 +390,6 @@ public final class StatementPrivileges {
                     requireOwner(ObjectKind.TABLE, partition.parent());
             case TableStatement.CreateTable create ->
                     create.inherits().forEach(parent -> requireOwner(ObjectKind.TABLE, parent));
-            case AlterAction.Inherit inherit -> requireOwner(ObjectKind.TABLE, inherit.parent());
-            case AlterAction.AttachPartition attach ->
-                    requireOwner(ObjectKind.TABLE, attach.table());
-            case AlterAction.AttachIndex attach -> requireOwner(ObjectKind.INDEX, attach.index());
             case Constraint.SequenceOption.OwnedBy(QualifiedName column, int _)
                     when column != null ->
                     NamedObjects.parent(column)
@@ -484,17 +425,13 @@ public final class StatementPrivileges {
     }
 
     /// What an action takes beyond owning the object.
-    public void alter(Securable object, AlterAction action) {
+    public void alter(Securable object, AlterAction.Common action) {
         switch (action) {
             case AlterAction.RenameTo _ -> requireCreateBeside(object);
             case AlterAction.SetSchema set ->
                     principal.requireOnSchema(Right.CREATE, set.schema().text());
             case AlterAction.OwnerTo change ->
                     changeOwner(object, RoleDirectory.resolve(change.owner(), schema, principal));
-            case AlterAction.TransferLeader _ -> throw superuserOnly("transfer a region's leader");
-            default -> {
-                // The owner may.
-            }
         }
     }
 
@@ -629,7 +566,7 @@ public final class StatementPrivileges {
         return namespace;
     }
 
-    private List<Securable> requireOwner(ObjectKind kind, QualifiedName name) {
+    public List<Securable> requireOwner(ObjectKind kind, QualifiedName name) {
         List<Securable> objects = objects(kind, name);
         objects.forEach(principal::requireOwner);
         return objects;

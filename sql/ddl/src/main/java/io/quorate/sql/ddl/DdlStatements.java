@@ -7,20 +7,25 @@ import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.alter.Alteration;
 import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
+import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.publication.PublicationUpkeep;
 import io.quorate.sql.ddl.recompute.Recomputation;
 import io.quorate.sql.ddl.recompute.Staleness;
+import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.CrossDatabaseNames;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.LaterNames;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.role.LargeObjectChanges;
 import io.quorate.sql.ddl.role.Ownership;
@@ -31,6 +36,7 @@ import io.quorate.sql.ddl.routine.RoutineChanges;
 import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
@@ -49,6 +55,7 @@ import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.parse.ast.kind.Persistence;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.tso.api.ClusterMeta;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -56,19 +63,19 @@ import java.util.function.UnaryOperator;
 
 /// Authorizes DDL statements, hands each to the code that carries it out, and gives what it creates an owner. One per node.
 public final class DdlStatements {
-    private final DdlExecutor ddl;
+    private final RegionAdmin regions;
     private final SchemaManager schemas;
     private final ClusterMeta meta;
     private final ClusterSessions sessions;
     private final Sequences sequences;
 
     public DdlStatements(
-            DdlExecutor ddl,
+            RegionAdmin regions,
             SchemaManager schemas,
             ClusterMeta meta,
             ClusterSessions sessions,
             Sequences sequences) {
-        this.ddl = ddl;
+        this.regions = regions;
         this.schemas = schemas;
         this.meta = meta;
         this.sessions = sessions;
@@ -100,6 +107,19 @@ public final class DdlStatements {
             Recomputation.run(Staleness.ofStatement(before, session), session);
         }
         return tag;
+    }
+
+    /// Runs the first step of DETACH PARTITION CONCURRENTLY. See [Parentage#detachConcurrently].
+    public List<TableDescriptor> detachConcurrently(
+            TableStatement.AlterTable statement,
+            AlterAction.DetachPartition detach,
+            DdlSession session) {
+        if (Relations.find(statement.name(), session) instanceof TableDescriptor table
+                && table.isPartitioned()) {
+            return new Parentage(new IndexChanges(meta), session).detachConcurrently(table, detach);
+        }
+        new Alteration(statement, meta, regions, session).run();
+        return List.of();
     }
 
     /// Runs a statement, then updates what uses the row types of the tables that it changed.
@@ -147,7 +167,7 @@ public final class DdlStatements {
                 yield "CREATE INDEX";
             }
             case TableStatement.AlterTable alter -> {
-                ddl.alterTable(alter, session);
+                new Alteration(alter, meta, regions, session).run();
                 yield "ALTER " + alter.kind().sql();
             }
             case TableStatement.CreateTableAs create ->

@@ -5,29 +5,19 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.NamespaceDescriptor;
-import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SequenceDescriptor;
-import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.ddl.resolve.ObjectNames;
-import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateSchema;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
-import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -118,88 +108,5 @@ public final class Namespaces {
         return schema.referrersOf(found, TableDescriptor.class).stream()
                 .filter(table -> table.schema().equals(namespace))
                 .toList();
-    }
-
-    /// SET SCHEMA of any kind of relation; false where there is none of that name.
-    static boolean move(ObjectKind kind, QualifiedName name, Name schema, DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        String to = schema.text();
-        Relation relation = Relations.find(name, session);
-        if (relation == null) {
-            return moveSequence(kind, name, schema, session);
-        }
-        Renames.refuseKind(kind, name, Renames.kindOf(relation));
-        if (!isMove(relation.schema(), schema, session)) {
-            changes.lock(DdlLock.MAY_ALTER, relation);
-            return true;
-        }
-        switch (relation) {
-            case TableDescriptor table -> moveTable(table, to, session);
-            case TablePart _ -> throw Check.unreachable("its table has been converted");
-            case ViewDescriptor view -> {
-                refuseTaken(changes.known(), to, view.name());
-                changes.put(Views.current(view, session).withName(to, view.name()));
-            }
-            case SystemView view ->
-                    throw new QuorateException(
-                            ErrorCode.INSUFFICIENT_PRIVILEGE,
-                            "permission denied: \"" + view.name() + "\" is a system catalog");
-        }
-        DdlErrors.requireSchema(to, changes.known(), schema.position());
-        return true;
-    }
-
-    private static boolean isMove(String from, Name to, DdlSession session) {
-        if (Schema.isTemporary(from) || Schema.isTemporary(to.text())) {
-            throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "cannot move objects into or out of temporary schemas");
-        }
-        DdlErrors.requireSchema(to.text(), session.changes().known(), to.position());
-        return !from.equals(to.text());
-    }
-
-    private static boolean moveSequence(
-            ObjectKind kind, QualifiedName name, Name schema, DdlSession session) {
-        Schema locked = session.changes().known();
-        SequenceDescriptor sequence =
-                locked.findSequence(ObjectNames.schemaOf(name), name.last(), session.searchPath());
-        if (sequence == null) {
-            return false;
-        }
-        Renames.refuseKind(kind, name, ObjectKind.SEQUENCE);
-        if (sequence.ownerTable() != 0) {
-            throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "cannot move an owned sequence into another schema");
-        }
-        if (isMove(sequence.schema(), schema, session)) {
-            refuseTaken(locked, schema.text(), sequence.name());
-        }
-        session.changes().put(sequence.withSchema(schema.text()));
-        return true;
-    }
-
-    /// Its indexes and the sequences it owns go with it.
-    private static void moveTable(TableDescriptor found, String to, DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        changes.lock(DdlLock.ALTER, found);
-        TableDescriptor table = TableChanges.current(changes, found);
-        Schema locked = changes.known();
-        refuseTaken(locked, to, table.name());
-        table.indexes().forEach(index -> refuseTaken(locked, to, index.name()));
-        for (SequenceDescriptor sequence : locked.sequencesOf(table.oid())) {
-            refuseTaken(locked, to, sequence.name());
-            changes.put(sequence.withSchema(to));
-        }
-        changes.put(table.withSchema(to));
-    }
-
-    private static void refuseTaken(Schema schema, String namespace, String name) {
-        if (schema.isTaken(namespace, name)) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_TABLE,
-                    "relation \"" + name + "\" already exists in schema \"" + namespace + "\"");
-        }
     }
 }

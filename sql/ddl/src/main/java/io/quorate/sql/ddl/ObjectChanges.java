@@ -59,9 +59,11 @@ record ObjectChanges(DdlSession session) {
         QualifiedName name = statement.name();
         switch (statement.action()) {
             case AlterAction.RenameTo rename -> move(kind, name, null, rename.name().text());
-            case AlterAction.SetSchema set
-                    when kind != ObjectKind.SCHEMA && kind != ObjectKind.DATABASE ->
-                    move(kind, name, set.schema().text(), name.last());
+            case AlterAction.SetSchema _
+                    when kind == ObjectKind.SCHEMA || kind == ObjectKind.DATABASE ->
+                    throw DdlErrors.unsupported(
+                            "this form of ALTER " + kind.sql(), statement.position());
+            case AlterAction.SetSchema set -> move(kind, name, set.schema().text(), name.last());
             // These may be temporary or the system's, which the lookup of GRANT refuses.
             case AlterAction.OwnerTo change
                     when kind == ObjectKind.SCHEMA
@@ -70,9 +72,6 @@ record ObjectChanges(DdlSession session) {
                     Ownership.change(kind, name, change.owner(), session);
             case AlterAction.OwnerTo change ->
                     Ownership.change(require(kind, name).oid(), change.owner(), session);
-            default ->
-                    throw DdlErrors.unsupported(
-                            "this form of ALTER " + kind.sql(), statement.position());
         }
     }
 

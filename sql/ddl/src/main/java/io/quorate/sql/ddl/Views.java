@@ -20,7 +20,6 @@ import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
-import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateView;
@@ -39,7 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE [OR REPLACE] VIEW and ALTER VIEW.
+/// CREATE [OR REPLACE] VIEW.
 final class Views {
     private Views() {}
 
@@ -129,42 +128,6 @@ final class Views {
                 null,
                 List.of(),
                 position);
-    }
-
-    static void renameColumn(
-            ViewDescriptor found, AlterAction.RenameColumn rename, DdlSession session) {
-        ViewDescriptor view = current(found, session);
-        List<String> names = view.columns().stream().map(ViewColumn::name).toList();
-        int index = names.indexOf(rename.from().text());
-        String to = rename.to().text();
-        if (index < 0) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_COLUMN,
-                    "column \"" + rename.from().text() + "\" does not exist");
-        }
-        if (names.contains(to)) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_COLUMN,
-                    "column \"" + to + "\" of relation \"" + view.name() + "\" already exists");
-        }
-        List<ViewColumn> columns = new ArrayList<>(view.columns());
-        columns.set(
-                index,
-                new ViewColumn(
-                        to,
-                        columns.get(index).type(),
-                        columns.get(index).updatable(),
-                        columns.get(index).collation(),
-                        columns.get(index).domain()));
-        session.changes().put(view.withColumns(columns));
-    }
-
-    /// The view as it is once no other transaction can change the schema.
-    static ViewDescriptor current(ViewDescriptor found, DdlSession session) {
-        if (session.changes().known().relation(found.oid()) instanceof ViewDescriptor view) {
-            return view;
-        }
-        throw Renames.dropped(found.name());
     }
 
     /// Records which of the view's columns can be changed through it.

@@ -33,7 +33,7 @@ final class AlterActions {
     }
 
     /// RENAME TO, OWNER TO and SET SCHEMA, which most objects have; null if it is none of them.
-    @Nullable AlterAction common() {
+    AlterAction.@Nullable Common common() {
         int position = tokens.position();
         if (tokens.accept("rename", "to")) {
             return new AlterAction.RenameTo(tokens.name(), position);
@@ -158,7 +158,7 @@ final class AlterActions {
             case "replica" -> new PublicationStatements(grammar).replicaIdentity(position);
             case "reset" -> {
                 tokens.next();
-                yield new AlterAction.ResetStorage(grammar.options.parameters(), position);
+                yield new AlterAction.SetStorage(grammar.options.parameters(), true, position);
             }
             default -> unsupported(position);
         };
@@ -167,7 +167,14 @@ final class AlterActions {
     private AlterAction add(int position) {
         tokens.next();
         if (grammar.constraints.atTableConstraint()) {
-            return new AlterAction.AddConstraint(grammar.constraints.ofTable(), position);
+            return switch (grammar.constraints.ofTable()) {
+                case Constraint.Check check -> new AlterAction.AddCheck(check, position);
+                case Constraint.NotNullOn notNull -> new AlterAction.AddNotNull(notNull, position);
+                case Constraint.Key key -> new AlterAction.AddKey(key, position);
+                case Constraint.Exclude exclude -> new AlterAction.AddExclusion(exclude, position);
+                case Constraint.ForeignKey key -> new AlterAction.AddForeignKey(key, position);
+                default -> throw tokens.syntaxError();
+            };
         }
         tokens.accept("column");
         boolean ifNotExists = tokens.accept("if", "not", "exists");
@@ -274,7 +281,7 @@ final class AlterActions {
 
     private AlterAction dropOfColumn(Name column, int position) {
         if (tokens.accept("default")) {
-            return new AlterAction.DropDefault(column, position);
+            return new AlterAction.SetDefault(column, null, position);
         }
         if (tokens.accept("not", "null")) {
             return new AlterAction.DropNotNull(column, position);
@@ -349,18 +356,18 @@ final class AlterActions {
             return new AlterAction.SetLogged(tokens.next().is("logged"), position);
         }
         if (tokens.at("(")) {
-            return new AlterAction.SetStorage(grammar.options.parameters(), position);
+            return new AlterAction.SetStorage(grammar.options.parameters(), false, position);
         }
         if (tokens.accept("without")) {
             // No table has oids or is clustered.
             tokens.expectAny("oids", "cluster");
-            return new AlterAction.ResetStorage(List.of(), position);
+            return new AlterAction.SetStorage(List.of(), true, position);
         }
         tokens.expect("access");
         tokens.expect("method");
         if (tokens.acceptWord("heap") || tokens.accept("default")) {
             // Every table has that method already.
-            return new AlterAction.ResetStorage(List.of(), position);
+            return new AlterAction.SetStorage(List.of(), true, position);
         }
         return new AlterAction.Unsupported("set access method " + tokens.name().text(), position);
     }

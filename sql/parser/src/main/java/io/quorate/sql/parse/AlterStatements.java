@@ -200,7 +200,7 @@ final class AlterStatements {
 
     private Statement object(ObjectKind kind, int position) {
         QualifiedName name = grammar.names.qualified();
-        AlterAction action = actions.common();
+        AlterAction.Common action = actions.common();
         if (action != null) {
             return new ObjectStatement.AlterObject(kind, name, action, position);
         }
@@ -226,7 +226,7 @@ final class AlterStatements {
             return new ObjectStatement.AlterComposite(
                     name, grammar.names.commaList(this::attributeAction), position);
         }
-        AlterAction action = actions.common();
+        AlterAction.Common action = actions.common();
         if (action == null) {
             if (!tokens.atAny("add", "drop", "alter", "set", "rename")) {
                 throw tokens.syntaxError();
@@ -293,7 +293,7 @@ final class AlterStatements {
         if (tokens.at("rename", "constraint")) {
             return grammar.statements.unsupported("alter domain rename constraint", position);
         }
-        AlterAction common = actions.common();
+        AlterAction.Common common = actions.common();
         if (common == null) {
             throw tokens.syntaxError();
         }
@@ -350,7 +350,7 @@ final class AlterStatements {
             return grammar.statements.unsupported(
                     "alter database " + tokens.next().text(), position);
         }
-        AlterAction action = actions.common();
+        AlterAction.Common action = actions.common();
         if (action == null) {
             return new ObjectStatement.AlterDatabase(
                     name, grammar.objects.databaseOptions(), position);

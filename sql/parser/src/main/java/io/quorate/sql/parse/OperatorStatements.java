@@ -55,7 +55,7 @@ final class OperatorStatements {
                     "alter operator " + tokens.next().text(), position);
         }
         Target operator = operator();
-        AlterAction action = tokens.at("rename") ? null : new AlterActions(grammar).common();
+        AlterAction.Common action = tokens.at("rename") ? null : new AlterActions(grammar).common();
         if (action != null) {
             return new ObjectStatement.OnOperators(
                     new OperatorCommand.Move(operator, action), position);

@@ -116,7 +116,7 @@ final class PublicationStatements {
     }
 
     private Statement alterObject(ObjectKind kind, Name name, int position) {
-        AlterAction action = new AlterActions(grammar).common();
+        AlterAction.Common action = new AlterActions(grammar).common();
         if (action == null) {
             throw tokens.syntaxError();
         }

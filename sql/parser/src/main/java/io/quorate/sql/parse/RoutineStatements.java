@@ -74,7 +74,7 @@ final class RoutineStatements {
     Statement alter(int position) {
         ObjectKind kind = kind();
         Signature routine = signature();
-        AlterAction action = new AlterActions(grammar).common();
+        AlterAction.Common action = new AlterActions(grammar).common();
         if (action != null) {
             return new ObjectStatement.OnRoutines(
                     new RoutineCommand.Move(kind, routine, action), position);

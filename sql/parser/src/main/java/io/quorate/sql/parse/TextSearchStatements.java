@@ -47,7 +47,7 @@ final class TextSearchStatements {
             return grammar.statements.unsupported("alter text search " + kind, position);
         }
         QualifiedName name = grammar.names.qualified();
-        AlterAction action = new AlterActions(grammar).common();
+        AlterAction.Common action = new AlterActions(grammar).common();
         if (action != null) {
             return new ObjectStatement.AlterObject(
                     ObjectKind.TEXT_SEARCH_CONFIGURATION, name, action, position);

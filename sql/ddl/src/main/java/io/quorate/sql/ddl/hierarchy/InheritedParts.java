@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.DdlSession.Author;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.ForeignKeys;
@@ -28,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives a child the checks, indexes and foreign keys of its parent, and so the tables below it. What the child already
 /// has is linked instead of built again. The caller has taken these tables over.
-final class InheritedParts {
+public final class InheritedParts {
     private final IndexChanges indexes;
     private final DdlSession session;
     private final SchemaTransaction changes;
 
-    InheritedParts(IndexChanges indexes, DdlSession session) {
+    public InheritedParts(IndexChanges indexes, DdlSession session) {
         this.indexes = indexes;
         this.session = session;
         this.changes = session.changes();
@@ -59,7 +60,7 @@ final class InheritedParts {
     }
 
     /// Hands down what a table has gained.
-    void handDown(TableDescriptor before) {
+    public void handDown(TableDescriptor before) {
         TableDescriptor table = current(before);
         for (TableDescriptor child : childrenOf(table)) {
             for (CheckDescriptor check : Hierarchy.inheritableChecks(table)) {
@@ -111,7 +112,7 @@ final class InheritedParts {
             return;
         }
         if (check.validated() && Backfill.hasRows(child, changes)) {
-            ConstraintChanges.validate(check, child, session);
+            ConstraintChanges.validate(check, child, Author.OWNER, session);
         }
         CheckDescriptor copy = check.withOid(changes.newId());
         changes.put(
@@ -153,7 +154,7 @@ final class InheritedParts {
         }
     }
 
-    static @Nullable CheckDescriptor checkNamed(String name, TableDescriptor table) {
+    public static @Nullable CheckDescriptor checkNamed(String name, TableDescriptor table) {
         return table.checks().stream()
                 .filter(check -> check.name().equals(name))
                 .findAny()
@@ -331,7 +332,7 @@ final class InheritedParts {
     /// Writers need not know of links.
     ///
     /// @param origin 0 makes the object the table's own
-    void link(TableDescriptor found, long oid, long origin) {
+    public void link(TableDescriptor found, long oid, long origin) {
         TableDescriptor table = current(found);
         changes.put(
                 table.withInheritance(table.inheritance().withLink(oid, origin))

@@ -18,7 +18,11 @@ import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.parse.ast.QualifiedName;
 
 /// What PostgreSQL requires of a table and its parent.
-final class ParentRules {
+public final class ParentRules {
+    public static final String ADD_TO_CHILDREN = "constraint must be added to child tables too";
+    public static final String REMOVE_FROM_PARTITIONS =
+            "cannot remove constraint from only the partitioned table when partitions exist";
+
     private ParentRules() {}
 
     static TableDescriptor table(QualifiedName name, DdlSession session) {
@@ -143,7 +147,7 @@ final class ParentRules {
         }
     }
 
-    static void requireAlike(
+    public static void requireAlike(
             ColumnDescriptor own, ColumnDescriptor column, TableDescriptor child, Schema schema) {
         if (!own.hasTypeOf(column)) {
             throw unlike(
@@ -179,11 +183,35 @@ final class ParentRules {
         }
     }
 
-    static QuorateException wrongType(String message) {
+    public static QuorateException wrongType(String message) {
         return new QuorateException(ErrorCode.WRONG_OBJECT_TYPE, message);
     }
 
     private static QuorateException unlike(String message) {
         return new QuorateException(ErrorCode.DATATYPE_MISMATCH, message);
+    }
+
+    public static boolean inheritsNotNull(String column, TableDescriptor table, Schema schema) {
+        return !Hierarchy.notNullsAbove(column, table, schema).isEmpty();
+    }
+
+    /// Returns the error of a change that ONLY keeps from the children.
+    public static QuorateException notOnly(String message) {
+        return new QuorateException(ErrorCode.INVALID_TABLE_DEFINITION, message)
+                .withHint("Do not specify the ONLY keyword.");
+    }
+
+    public static QuorateException droppedInherited(String constraint, TableDescriptor table) {
+        return new QuorateException(
+                ErrorCode.INVALID_TABLE_DEFINITION,
+                "cannot drop inherited constraint \"%s\" of relation \"%s\""
+                        .formatted(constraint, table.name()));
+    }
+
+    public static QuorateException notOfMaterializedView(String action, TableDescriptor view) {
+        return wrongType(
+                        "ALTER action %s cannot be performed on relation \"%s\""
+                                .formatted(action, view.name()))
+                .withDetail("This operation is not supported for materialized views.");
     }
 }

@@ -112,6 +112,7 @@ public final class Parentage {
                                 InheritedParts.checkNamed(check.name(), table) != null));
     }
 
+    /// The caller has locked the parent.
     public void attach(TableDescriptor found, AlterAction.AttachPartition attach) {
         if (!found.isPartitioned()) {
             throw new QuorateException(
@@ -120,16 +121,11 @@ public final class Parentage {
         }
         if (Relations.find(attach.table(), session) instanceof TableDescriptor view
                 && view.query() != null) {
-            throw ParentRules.wrongType(
-                            "ALTER action ATTACH PARTITION cannot be performed on relation \""
-                                    + view.name()
-                                    + "\"")
-                    .withDetail("This operation is not supported for materialized views.");
+            throw ParentRules.notOfMaterializedView("ATTACH PARTITION", view);
         }
         TableDescriptor table = ParentRules.table(attach.table(), session);
         ParentRules.requireAttachable(table, found, changes.known());
         ParentRules.requireAlike(table, found, changes.known(), session.definitions());
-        changes.lock(DdlLock.childrenOf(found), found);
         takeOverTree(table);
         join(current(table), current(found), attach.bound());
         for (NotNullDescriptor own : table.notNulls()) {
@@ -210,9 +206,9 @@ public final class Parentage {
         }
     }
 
+    /// The caller has locked the parent.
     public void detach(TableDescriptor parent, AlterAction.DetachPartition detach) {
         TableDescriptor table = partitionToDetach(parent, detach);
-        changes.lock(DdlLock.childrenExclusivelyOf(parent), parent);
         takeOverUnreferenced(table);
         lockReferenced(parent);
         referringTo(table).forEach(each -> changes.lock(DdlLock.MAY_ALTER, each));

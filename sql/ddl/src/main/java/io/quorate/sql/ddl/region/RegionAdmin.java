@@ -76,8 +76,35 @@ public final class RegionAdmin {
         this.meta = meta;
     }
 
+    /// Carries out an action for a table, or for those of its partitions that hold rows.
+    public void run(AlterAction.OnRegions action, TableDescriptor table, DdlSession session) {
+        List<TableDescriptor> tables =
+                Hierarchy.withPartitions(table, session.changes().known()).stream()
+                        .filter(each -> !each.isPartitioned())
+                        .toList();
+        switch (action) {
+            case AlterAction.SplitAt split ->
+                    split(
+                            tables.stream()
+                                    .map(each -> new Member(each, keyIndexOf(each)))
+                                    .toList(),
+                            split.keys(),
+                            session);
+            case AlterAction.SplitAtBuckets _ -> tables.forEach(this::splitAtBuckets);
+            case AlterAction.SplitAtRandom split ->
+                    tables.forEach(each -> splitAtRandom(each, split, session));
+            case AlterAction.Scatter _ -> scatter(tables, session);
+            case AlterAction.TransferLeader transfer -> {
+                tables.forEach(each -> transfer(each, transfer.key(), transfer.node(), session));
+                if (transfer.key() == null && transfer.node() == null) {
+                    releaseSlices(tables, session);
+                }
+            }
+        }
+    }
+
     /// Makes a region begin at each of these keys of the indexes, and one at each index itself. See [SplitKeys] for groups.
-    public void split(List<Member> indexes, List<Compound.Row> keys, DdlSession session) {
+    private void split(List<Member> indexes, List<Compound.Row> keys, DdlSession session) {
         SplitKeys splits = new SplitKeys(placement(session), session);
         for (Member each : indexes) {
             for (Compound.Row key : keys) {
@@ -155,7 +182,7 @@ public final class RegionAdmin {
     }
 
     /// Makes a region begin at each bucket of the table's hash-sharded indexes.
-    public void splitAtBuckets(TableDescriptor table) {
+    private void splitAtBuckets(TableDescriptor table) {
         List<IndexDescriptor> sharded =
                 IndexRecords.storedIndexes(table).stream()
                         .filter(index -> index.hashBuckets() > 0)
@@ -174,7 +201,7 @@ public final class RegionAdmin {
     }
 
     /// Splits the rows and each secondary index at [SplitPoints].
-    public void splitAtRandom(
+    private void splitAtRandom(
             TableDescriptor table, AlterAction.SplitAtRandom split, DdlSession session) {
         if (split.count() < 1 || split.count() > RANDOM_KEYS_MAX) {
             throw new QuorateException(
@@ -194,7 +221,7 @@ public final class RegionAdmin {
 
     /// Deals the slices of the tables' groups out to all live nodes of their zones in turn. The tables' other regions, and those of a group
     /// that is not cut into slices, are spread over the nodes that have them.
-    public void scatter(List<TableDescriptor> tables, DdlSession session) {
+    private void scatter(List<TableDescriptor> tables, DdlSession session) {
         Map<RegionId, Move> moves = new LinkedHashMap<>();
         for (ColocationGroup group : placement(session).groupsOf(tables)) {
             dealSlices(group, session).forEach(move -> moves.putIfAbsent(move.region().id(), move));
@@ -216,7 +243,7 @@ public final class RegionAdmin {
     }
 
     /// Leaves the slices of the tables' groups to placement again. SCATTER of one member pins them all.
-    public void releaseSlices(List<TableDescriptor> tables, DdlSession session) {
+    private void releaseSlices(List<TableDescriptor> tables, DdlSession session) {
         for (ColocationGroup group : placement(session).groupsOf(tables)) {
             dealSlices(group, session)
                     .forEach(move -> ask(new Move(move.region(), Unpinned.ANYWHERE)));
@@ -261,7 +288,7 @@ public final class RegionAdmin {
     }
 
     /// @param node null to leave the leaders to placement again
-    public void transfer(
+    private void transfer(
             TableDescriptor table,
             Compound.@Nullable Row key,
             @Nullable Long node,

@@ -4,13 +4,9 @@ import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.parse.ast.AlterAction;
-import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Collated;
 import io.quorate.sql.parse.ast.Node;
-import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.parse.ast.TableExpression;
-import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SqlType;
@@ -83,7 +79,7 @@ public final class ColumnCollations {
         Trees.walk(
                 statement,
                 node -> {
-                    QualifiedName name = clauseOf(node);
+                    QualifiedName name = node instanceof Collated each ? each.collation() : null;
                     if (name == null) {
                         return;
                     }
@@ -97,17 +93,5 @@ public final class ColumnCollations {
                     }
                 });
         return seen;
-    }
-
-    private static @Nullable QualifiedName clauseOf(Node node) {
-        return switch (node) {
-            case Expression.Collate collate -> collate.collation();
-            case TableExpression.ColumnType column -> column.collation();
-            case TableStatement.ColumnDefinition column -> column.collation();
-            case TableStatement.IndexElement element -> element.collation();
-            case AlterAction.AlterType change -> change.collation();
-            case ObjectStatement.CreateDomain domain -> domain.collation();
-            default -> null;
-        };
     }
 }

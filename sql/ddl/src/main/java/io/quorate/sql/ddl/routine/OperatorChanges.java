@@ -104,7 +104,7 @@ public final class OperatorChanges {
         return namespace;
     }
 
-    private void move(OperatorDescriptor operator, AlterAction action) {
+    private void move(OperatorDescriptor operator, AlterAction.Common action) {
         privileges.alter(Securable.of(operator, used.schema()), action);
         if (action instanceof AlterAction.OwnerTo change) {
             Ownership.change(operator.oid(), change.owner(), session);

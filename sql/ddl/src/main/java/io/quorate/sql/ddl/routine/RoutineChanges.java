@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.routine;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Securable;
@@ -198,7 +197,7 @@ public final class RoutineChanges {
         changes.put(member.alteredTo(after));
     }
 
-    private void move(ExtensionFunction member, AlterAction action) {
+    private void move(ExtensionFunction member, AlterAction.Common action) {
         privileges.alter(Securable.of(member), action);
         if (!(action instanceof AlterAction.OwnerTo change)) {
             throw fixed(action instanceof AlterAction.RenameTo ? "RENAME" : "SET SCHEMA", member);
@@ -214,7 +213,7 @@ public final class RoutineChanges {
                 .withHint("Create a function that calls " + member.routine().name() + ".");
     }
 
-    private void move(RoutineDescriptor routine, AlterAction action) {
+    private void move(RoutineDescriptor routine, AlterAction.Common action) {
         privileges.alter(Securable.of(routine), action);
         switch (action) {
             case AlterAction.OwnerTo change ->
@@ -237,7 +236,6 @@ public final class RoutineChanges {
                             session);
                 }
             }
-            default -> throw Check.unreachable("the parser gives one of these");
         }
     }
 

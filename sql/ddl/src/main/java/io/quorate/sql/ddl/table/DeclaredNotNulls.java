@@ -11,10 +11,9 @@ import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.NotNullNames;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
 import io.quorate.sql.parse.ast.TableStatement.TableConstraint;
 import java.util.ArrayList;
@@ -32,22 +31,19 @@ public final class DeclaredNotNulls {
 
     private final List<Declared> declared = new ArrayList<>();
 
-    /// Takes an element of CREATE TABLE, or an action of ALTER TABLE.
-    public void add(Node node) {
-        switch (node) {
+    public DeclaredNotNulls add(TableStatement.TableElement element) {
+        switch (element) {
             case ColumnDefinition column ->
                     column.constraints().forEach(each -> add(each, List.of(column.name())));
-            case TableConstraint element ->
+            case TableConstraint written ->
                     add(
-                            element.constraint(),
-                            element.constraint() instanceof Constraint.Key key
+                            written.constraint(),
+                            written.constraint() instanceof Constraint.Key key
                                     ? key.columns()
                                     : List.of());
-            case AlterAction.AddColumn add -> add(add.column());
-            case AlterAction.AddConstraint add -> add(add.constraint(), List.of());
-            case AlterAction.SetNotNull set -> add(set.column(), null, false);
-            default -> {}
+            case TableStatement.Like _ -> {}
         }
+        return this;
     }
 
     private void add(Constraint constraint, List<Name> columns) {
@@ -65,8 +61,9 @@ public final class DeclaredNotNulls {
         }
     }
 
-    private void add(Name column, @Nullable Name name, boolean noInherit) {
+    public DeclaredNotNulls add(Name column, @Nullable Name name, boolean noInherit) {
         declared.add(new Declared(column.text(), name == null ? null : name.text(), noInherit));
+        return this;
     }
 
     /// LIKE copies the names.

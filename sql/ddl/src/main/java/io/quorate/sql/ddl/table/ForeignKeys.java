@@ -54,7 +54,7 @@ public final class ForeignKeys {
     /// The table that a constraint refers to.
     ///
     /// @param itself the table being made or altered
-    static TableDescriptor referenced(
+    public static TableDescriptor referenced(
             Constraint.ForeignKey written,
             TableDescriptor itself,
             Schema schema,
@@ -264,7 +264,7 @@ public final class ForeignKeys {
     }
 
     /// 42804 where a column cannot refer to its counterpart.
-    static void checkTypes(
+    public static void checkTypes(
             ForeignKeyDescriptor key, TableDescriptor table, TableDescriptor referenced) {
         IndexDescriptor index = referenced.index(key.referencedIndex());
         if (index != null && !hasEqualityOfColumns(index, referenced)) {

@@ -17,11 +17,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether an existing index can serve a new PRIMARY KEY or UNIQUE constraint.
-final class IndexAdoption {
+public final class IndexAdoption {
     private IndexAdoption() {}
 
     /// The index that USING INDEX names; throws if it is unfit.
-    static IndexDescriptor find(
+    public static IndexDescriptor find(
             Constraint.Key key, Name name, TableDescriptor table, DdlSession session) {
         Schema schema = session.changes().known();
         String quoted = "\"" + name.text() + "\"";

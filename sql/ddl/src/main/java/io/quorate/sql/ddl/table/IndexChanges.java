@@ -258,7 +258,7 @@ public final class IndexChanges {
     }
 
     /// ADD UNIQUE.
-    void addUnique(
+    public void addUnique(
             TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
         SchemaTransaction changes = session.changes();
         changes.lock(DdlLock.ALTER, found);
@@ -294,7 +294,7 @@ public final class IndexChanges {
     }
 
     /// ADD PRIMARY KEY.
-    void addPrimaryKey(
+    public void addPrimaryKey(
             TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
         refuseSecondPrimaryKey(found, key.position());
         SchemaTransaction changes = session.changes();
@@ -326,7 +326,7 @@ public final class IndexChanges {
         add(session.changes(), keyed, key.withStorage(meta.allocateIds(1), 1), session);
     }
 
-    static void refuseSecondPrimaryKey(TableDescriptor table, int position) {
+    public static void refuseSecondPrimaryKey(TableDescriptor table, int position) {
         if (table.primaryKey() != null) {
             throw new QuorateException(
                             ErrorCode.INVALID_TABLE_DEFINITION,
@@ -346,7 +346,7 @@ public final class IndexChanges {
     }
 
     /// ADD … USING INDEX. The index keeps its oid, and so the foreign keys that refer by it.
-    void adopt(
+    public void adopt(
             Constraint.Key key,
             IndexDescriptor existing,
             TableDescriptor found,

@@ -68,7 +68,7 @@ public final class PartitionKeys {
     /// 42P16 where the partitions of a table need a column as it is.
     ///
     /// @param change as messages call it: `drop column`
-    static void refuseChange(TableDescriptor table, String column, String change) {
+    public static void refuseChange(TableDescriptor table, String column, String change) {
         if (isInKey(table, column)) {
             throw new QuorateException(
                     ErrorCode.INVALID_TABLE_DEFINITION,

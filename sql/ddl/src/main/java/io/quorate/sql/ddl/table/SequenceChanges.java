@@ -67,7 +67,7 @@ public final class SequenceChanges {
         }
     }
 
-    void alter(SequenceDescriptor old, List<SequenceOption> options) {
+    public void alter(SequenceDescriptor old, List<SequenceOption> options) {
         session.changes().locks().lockSequences(List.of(old.oid()));
         SequenceDescriptor sequence = SequenceBuilder.withOptions(old, options, false);
         Long first = SequenceBuilder.restartValue(options, sequence);

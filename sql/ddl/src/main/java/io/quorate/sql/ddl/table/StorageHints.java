@@ -2,12 +2,9 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -26,13 +23,8 @@ public final class StorageHints {
 
     private StorageHints() {}
 
-    static void accept(AlterAction.ColumnHint hint, TableDescriptor table, DdlSession session) {
-        ColumnChanges.columnOf(table, hint.column().text());
-        acceptOfColumn(hint.hint(), session);
-    }
-
     /// Checks a column's hint, which is a keyword and its value.
-    static void acceptOfColumn(String hint, DdlSession session) {
+    public static void acceptOfColumn(String hint, DdlSession session) {
         int space = hint.indexOf(' ');
         String value = hint.substring(space + 1);
         String error =
@@ -63,11 +55,6 @@ public final class StorageHints {
         }
     }
 
-    static void accept(AlterAction.ClusterOn cluster, TableDescriptor table, DdlSession session) {
-        requireIndex(cluster.index(), table);
-        session.notice("01000", "CLUSTER ON has no effect");
-    }
-
     /// Checks what the statement names, and returns its command tag.
     public static String accept(ObjectStatement.Tuning statement, DdlSession session) {
         QualifiedName name = statement.table();
@@ -82,28 +69,7 @@ public final class StorageHints {
         return statement.command();
     }
 
-    /// False unless the name is that of an index or sequence, and the action only tunes it.
-    public static boolean acceptOnIndexOrSequence(
-            QualifiedName name, AlterAction action, DdlSession session) {
-        Schema schema = session.changes().known();
-        String namespace = ObjectNames.schemaOf(name);
-        TableDescriptor table =
-                schema.findTableOfIndex(namespace, name.last(), session.searchPath());
-        if (table == null) {
-            return false;
-        }
-        switch (action) {
-            case AlterAction.SetTablespace set -> acceptTablespace(set.tablespace(), session);
-            case AlterAction.ColumnHint hint ->
-                    session.notice("01000", "\"" + hint.hint() + "\" has no effect");
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static void requireIndex(Name index, TableDescriptor table) {
+    public static void requireIndex(Name index, TableDescriptor table) {
         if (table.indexes().stream().noneMatch(each -> each.name().equals(index.text()))) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT,

@@ -92,7 +92,7 @@ public final class TableBuilder {
     private final List<Long> noInherit = new ArrayList<>();
 
     /// A PRIMARY KEY or UNIQUE constraint.
-    record Key(
+    public record Key(
             @Nullable Name name,
             boolean primary,
             List<String> columns,
@@ -486,11 +486,11 @@ public final class TableBuilder {
         return exclusions;
     }
 
-    List<ColumnDescriptor> columns() {
+    public List<ColumnDescriptor> columns() {
         return columns;
     }
 
-    List<Key> keys() {
+    public List<Key> keys() {
         return keys;
     }
 
@@ -836,7 +836,7 @@ public final class TableBuilder {
     }
 
     /// With a sequence of its own.
-    ColumnDescriptor identity(ColumnDescriptor column, Constraint.Identity identity) {
+    public ColumnDescriptor identity(ColumnDescriptor column, Constraint.Identity identity) {
 
         SequenceDescriptor sequence = ownSequence(column, column.type(), identity.options());
         return column.withNotNull(true)

@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.dependency.Dependency;
 import io.quorate.sql.catalog.dependency.DependencyGraph;
-import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.part.CommentTarget;
@@ -17,7 +16,6 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
-import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.drop.ObjectDescriptions;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
@@ -33,43 +31,40 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.Set;
 
 /// ALTER TABLE … ALTER COLUMN … TYPE, all of one statement at once: their expressions see the row as it
 /// was. What stands on the columns (indexes, CHECKs, foreign keys) is judged anew by the new types.
-final class TypeChanges {
-    private TypeChanges() {}
+public final class TypeChanges {
+    private final List<AlterType> actions;
+    private final DdlSession session;
 
-    /// @param tables a table and those below it. Foreign keys are checked once all have changed
-    /// @param originals gives a table as it was before the statement, with the columns that it has dropped since
-    static void apply(
-            List<AlterType> actions,
-            List<TableDescriptor> tables,
-            UnaryOperator<TableDescriptor> originals,
-            DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        List<TableDescriptor> revalued = new ArrayList<>();
-        for (TableDescriptor table : tables) {
-            if (change(actions, table, originals.apply(table), tables.size() == 1, session)) {
-                revalued.add(table);
-            }
-        }
-        tables.forEach(table ->
-                checkReferences(actions, TableChanges.current(changes, table), changes.known()));
-        revalued.forEach(table ->
-                validateReferences(actions, TableChanges.current(changes, table), session));
+    /// The oids of the tables whose values may have changed, or may compare differently.
+    private final Set<Long> revalued = new HashSet<>();
+
+    public TypeChanges(List<AlterType> actions, DdlSession session) {
+        this.actions = actions;
+        this.session = session;
     }
 
-    /// Returns whether values may have changed, or may compare differently.
-    private static boolean change(
-            List<AlterType> actions,
-            TableDescriptor found,
-            TableDescriptor original,
-            boolean isAlone,
-            DdlSession session) {
+    /// Checks the foreign keys of a table and those below it, once all have changed.
+    public void checkForeignKeys(List<TableDescriptor> tables) {
+        tables.forEach(table -> checkReferences(actions, table, session.changes().known()));
+        tables.stream()
+                .filter(table -> revalued.contains(table.oid()))
+                .forEach(table -> validateReferences(actions, table, session));
+    }
+
+    /// Returns the new descriptor of one table, and the work on its rows.
+    ///
+    /// @param original the table before the statement, with the columns that it has dropped since
+    /// @param isAlone whether no other table changes
+    public List<TableWork> change(
+            TableDescriptor found, TableDescriptor original, boolean isAlone) {
         SchemaTransaction changes = session.changes();
         for (AlterType action : actions) {
             refuse(action, columnOf(found, action), found, session);
@@ -122,26 +117,29 @@ final class TypeChanges {
             checkReferences(actions, after, changes.known());
         }
         KeptRows kept = new KeptRows(before, after, session);
-        if (kept.areValid(using)) {
-            changes.put(after.withStatistics(kept.statistics()));
-            for (IndexDescriptor index : after.secondary()) {
-                if (kept.needsRebuild(index) || changesClasses(index, before)) {
-                    if (changes.known().isReferenced(after)) {
-                        IndexRebuilds.refusePending(after, "ALTER TABLE", session);
-                    }
-                    IndexRebuilds.recompute(after.oid(), index, session);
-                }
-            }
-            for (CheckDescriptor check : after.checks()) {
-                if (kept.needsValidation(check)) {
-                    ConstraintChanges.validate(
-                            check, TableChanges.current(changes, after), session);
-                }
-            }
-            return kept.changesMeaning();
+        if (!kept.areValid(using)) {
+            revalued.add(after.oid());
+            return List.of(new TableWork.Rewrite(source, after, using));
         }
-        TableRewrites.alter(source, after, using, session);
-        return true;
+        if (kept.changesMeaning()) {
+            revalued.add(after.oid());
+        }
+        List<TableWork> work =
+                new ArrayList<>(TableWork.store(after.withStatistics(kept.statistics())));
+        after.secondary().stream()
+                .filter(index -> kept.needsRebuild(index) || changesClasses(index, before))
+                .forEach(index -> work.add(new TableWork.Index(() -> rebuild(index, after))));
+        after.checks().stream()
+                .filter(kept::needsValidation)
+                .forEach(check -> work.add(new TableWork.ValidateCheck(check, Author.OWNER)));
+        return work;
+    }
+
+    private void rebuild(IndexDescriptor index, TableDescriptor table) {
+        if (session.changes().known().isReferenced(table)) {
+            IndexRebuilds.refusePending(table, "ALTER TABLE", session);
+        }
+        IndexRebuilds.recompute(table.oid(), index, session);
     }
 
     /// Whether a new collation of the table has given an older index Unicode's character classes.

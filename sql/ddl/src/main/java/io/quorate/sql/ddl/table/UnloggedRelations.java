@@ -96,7 +96,8 @@ public final class UnloggedRelations {
     }
 
     /// Changes a table and the sequences that it owns.
-    static void set(AlterAction.SetLogged action, TableDescriptor found, DdlSession session) {
+    public static void set(
+            AlterAction.SetLogged action, TableDescriptor found, DdlSession session) {
         SchemaTransaction changes = session.changes();
         if (found.hasPartitionKey()) {
             acceptOnPartitioned(action, found, session);

@@ -1,4 +1,4 @@
-/// Creates and alters tables: columns, constraints, indexes, sequences and partitions.
+/// Builds the parts of tables for CREATE and ALTER: columns, constraints, indexes and sequences.
 @NullMarked
 package io.quorate.sql.ddl.table;
 

@@ -3,7 +3,6 @@ package io.quorate.sql.session.service;
 import io.quorate.common.env.Env;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.bind.Binder;
-import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -24,7 +23,6 @@ public record UtilityServices(
         RegionClient regions,
         SchemaManager schemas,
         History history,
-        DdlExecutor ddl,
         DdlStatements ddlStatements,
         SchemaTools tools,
         StatisticsKeeper statistics,

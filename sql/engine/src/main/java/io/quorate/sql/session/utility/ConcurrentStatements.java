@@ -5,7 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.IndexStatements;
 import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;
@@ -38,7 +38,7 @@ final class ConcurrentStatements {
     private final TemporaryObjects temporary;
     private final SessionLocks locks;
     private final SchemaManager schemas;
-    private final DdlExecutor ddl;
+    private final DdlStatements ddl;
     private final IndexStatements steps;
     private final SchemaChange change;
     private final IntegrityStatements integrity;
@@ -46,7 +46,7 @@ final class ConcurrentStatements {
     ConcurrentStatements(
             SessionScope session,
             SchemaManager schemas,
-            DdlExecutor ddl,
+            DdlStatements ddl,
             IndexStatements steps,
             SchemaChange change,
             IntegrityStatements integrity) {

@@ -522,7 +522,7 @@ public final class StatementDispatcher implements ClientStatements {
         return new ConcurrentStatements(
                 session,
                 services.schemas(),
-                services.ddl(),
+                services.ddlStatements(),
                 new IndexStatements(services.meta(), ddl),
                 ddl,
                 integrity(ddl));

@@ -3,8 +3,14 @@ package io.quorate.sql.parse.ast;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One action of ALTER TABLE (INDEX, VIEW, SEQUENCE, …).
+/// One action of ALTER TABLE (INDEX, VIEW, SEQUENCE, …). Each has a class in `ddl.alter`.
 public sealed interface AlterAction extends Node {
+    /// The actions that most kinds of object have.
+    sealed interface Common extends AlterAction {}
+
+    /// Quorate's own actions on the regions of a table.
+    sealed interface OnRegions extends AlterAction {}
+
     record AddColumn(boolean ifNotExists, TableStatement.ColumnDefinition column, int position)
             implements AlterAction {}
 
@@ -18,11 +24,11 @@ public sealed interface AlterAction extends Node {
             @Nullable QualifiedName collation,
             @Nullable Expression using,
             int position)
+            implements AlterAction, Collated {}
+
+    /// @param value null for DROP DEFAULT
+    record SetDefault(Name column, @Nullable Expression value, int position)
             implements AlterAction {}
-
-    record SetDefault(Name column, Expression value, int position) implements AlterAction {}
-
-    record DropDefault(Name column, int position) implements AlterAction {}
 
     record SetNotNull(Name column, int position) implements AlterAction {}
 
@@ -54,7 +60,15 @@ public sealed interface AlterAction extends Node {
     /// `SET COMPRESSION pglz`, `SET (n_distinct = 5)`, `RESET (n_distinct)`.
     record ColumnHint(Name column, String hint, int position) implements AlterAction {}
 
-    record AddConstraint(Constraint constraint, int position) implements AlterAction {}
+    record AddCheck(Constraint.Check check, int position) implements AlterAction {}
+
+    record AddNotNull(Constraint.NotNullOn notNull, int position) implements AlterAction {}
+
+    record AddKey(Constraint.Key key, int position) implements AlterAction {}
+
+    record AddExclusion(Constraint.Exclude exclude, int position) implements AlterAction {}
+
+    record AddForeignKey(Constraint.ForeignKey key, int position) implements AlterAction {}
 
     /// @param deferral null to keep it
     /// @param enforced null to keep that state
@@ -70,16 +84,16 @@ public sealed interface AlterAction extends Node {
     record DropConstraint(boolean ifExists, Name name, boolean cascade, int position)
             implements AlterAction {}
 
-    record RenameTo(Name name, int position) implements AlterAction {}
+    record RenameTo(Name name, int position) implements Common {}
 
     record RenameColumn(Name from, Name to, int position) implements AlterAction {}
 
     record RenameConstraint(Name from, Name to, int position) implements AlterAction {}
 
-    record SetSchema(Name schema, int position) implements AlterAction {}
+    record SetSchema(Name schema, int position) implements Common {}
 
     /// @param owner a role, or one of the words CURRENT_USER, CURRENT_ROLE, SESSION_USER
-    record OwnerTo(Name owner, int position) implements AlterAction {}
+    record OwnerTo(Name owner, int position) implements Common {}
 
     record SetTablespace(Name tablespace, int position) implements AlterAction {}
 
@@ -88,16 +102,9 @@ public sealed interface AlterAction extends Node {
     /// `SET LOGGED`, `SET UNLOGGED`.
     record SetLogged(boolean logged, int position) implements AlterAction {}
 
-    /// `SET (fillfactor = 70)`.
-    record SetStorage(List<Option> options, int position) implements AlterAction {
+    /// `SET (fillfactor = 70)`, `RESET (fillfactor)`.
+    record SetStorage(List<Option> options, boolean resets, int position) implements AlterAction {
         public SetStorage {
-            options = List.copyOf(options);
-        }
-    }
-
-    /// `RESET (fillfactor)`.
-    record ResetStorage(List<Option> options, int position) implements AlterAction {
-        public ResetStorage {
             options = List.copyOf(options);
         }
     }
@@ -120,28 +127,28 @@ public sealed interface AlterAction extends Node {
     /// `ALTER INDEX i ATTACH PARTITION j`.
     record AttachIndex(QualifiedName index, int position) implements AlterAction {}
 
-    /// `SPLIT AT (v, …)[, (…)]`: Quorate's own; regions are split at these primary keys.
-    record SplitAt(List<Compound.Row> keys, int position) implements AlterAction {
+    /// `SPLIT AT (v, …)[, (…)]`: regions are split at these primary keys.
+    record SplitAt(List<Compound.Row> keys, int position) implements OnRegions {
         public SplitAt {
             keys = List.copyOf(keys);
         }
     }
 
-    /// `SPLIT AT BUCKETS`: Quorate's own; each hash-sharded index of the table is split at its buckets.
-    record SplitAtBuckets(int position) implements AlterAction {}
+    /// `SPLIT AT BUCKETS`: each hash-sharded index of the table is split at its buckets.
+    record SplitAtBuckets(int position) implements OnRegions {}
 
-    /// `SPLIT AT RANDOM n [SEED s]`: Quorate's own; the table and each index are split at n sampled keys.
-    record SplitAtRandom(int count, @Nullable Integer seed, int position) implements AlterAction {}
+    /// `SPLIT AT RANDOM n [SEED s]`: the table and each index are split at n sampled keys.
+    record SplitAtRandom(int count, @Nullable Integer seed, int position) implements OnRegions {}
 
-    /// `SCATTER`: Quorate's own; the leaders of the table's regions are spread over the nodes.
-    record Scatter(int position) implements AlterAction {}
+    /// `SCATTER`: the leaders of the table's regions are spread over the nodes.
+    record Scatter(int position) implements OnRegions {}
 
-    /// `TRANSFER LEADER [OF (v, …)] TO node`: Quorate's own.
+    /// `TRANSFER LEADER [OF (v, …)] TO node`.
     ///
     /// @param key the region that holds this primary key; null for all regions of the table
     /// @param node the number of a node; null for DEFAULT
     record TransferLeader(Compound.@Nullable Row key, @Nullable Long node, int position)
-            implements AlterAction {}
+            implements OnRegions {}
 
     /// `ENABLE [ALWAYS | REPLICA] TRIGGER` and `DISABLE TRIGGER`.
     ///

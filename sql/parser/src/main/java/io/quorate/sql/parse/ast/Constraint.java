@@ -84,6 +84,22 @@ public sealed interface Constraint extends Node {
             columns = List.copyOf(columns);
             referenced = List.copyOf(referenced);
         }
+
+        /// Returns a column's constraint as one of its table.
+        public ForeignKey on(Name column) {
+            return new ForeignKey(
+                    name,
+                    List.of(column),
+                    table,
+                    referenced,
+                    match,
+                    onUpdate,
+                    onDelete,
+                    deferral,
+                    notValid,
+                    notEnforced,
+                    position);
+        }
     }
 
     /// `GENERATED ALWAYS AS (…) [STORED | VIRTUAL]`.

@@ -96,7 +96,8 @@ public sealed interface Expression extends Node permits Expression.Atom, Conditi
     record Cast(Expression operand, TypeName type, int position) implements Atom {}
 
     /// `x COLLATE c`.
-    record Collate(Expression operand, QualifiedName collation, int position) implements Atom {}
+    record Collate(Expression operand, QualifiedName collation, int position)
+            implements Atom, Collated {}
 
     /// What is reached from a value by `.field`, `[i]`, `[i:j]` and `.*`, in one list as written:
     /// neighbouring subscripts are one operation upon an array.

@@ -153,7 +153,7 @@ public sealed interface ObjectStatement extends Statement {
             @Nullable QualifiedName collation,
             List<Constraint> constraints,
             int position)
-            implements ObjectStatement {
+            implements ObjectStatement, Collated {
         public CreateDomain {
             constraints = List.copyOf(constraints);
         }
@@ -180,7 +180,7 @@ public sealed interface ObjectStatement extends Statement {
     }
 
     /// `ALTER kind name RENAME TO / OWNER TO / SET SCHEMA`, for kinds without columns.
-    record AlterObject(ObjectKind kind, QualifiedName name, AlterAction action, int position)
+    record AlterObject(ObjectKind kind, QualifiedName name, AlterAction.Common action, int position)
             implements ObjectStatement {}
 
     /// `UPDATE pg_constraint SET convalidated = false [WHERE …]`, the only change of a system catalog.

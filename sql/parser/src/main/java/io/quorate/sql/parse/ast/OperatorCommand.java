@@ -23,7 +23,7 @@ public sealed interface OperatorCommand {
             implements OperatorCommand {}
 
     /// SET SCHEMA or OWNER TO.
-    record Move(Target operator, AlterAction action) implements OperatorCommand {}
+    record Move(Target operator, AlterAction.Common action) implements OperatorCommand {}
 
     record Drop(ObjectKind kind, boolean ifExists, List<Target> targets, boolean cascade)
             implements OperatorCommand {}

@@ -34,7 +34,8 @@ public sealed interface RoutineCommand {
             implements RoutineCommand {}
 
     /// An ALTER that changes the name, the schema or the owner.
-    record Move(ObjectKind kind, Signature routine, AlterAction action) implements RoutineCommand {}
+    record Move(ObjectKind kind, Signature routine, AlterAction.Common action)
+            implements RoutineCommand {}
 
     record Drop(ObjectKind kind, boolean ifExists, List<Signature> routines, boolean cascade)
             implements RoutineCommand {}

@@ -71,7 +71,8 @@ public sealed interface TableExpression extends Node {
     }
 
     /// @param collation null unless written
-    record ColumnType(Name name, TypeName type, @Nullable QualifiedName collation) implements Node {
+    record ColumnType(Name name, TypeName type, @Nullable QualifiedName collation)
+            implements Node, Collated {
         @Override
         public int position() {
             return name.position();

@@ -96,6 +96,11 @@ public sealed interface TableStatement extends Statement {
         public AlterTable {
             actions = List.copyOf(actions);
         }
+
+        /// Returns the actions of one kind, as written.
+        public <A extends AlterAction> List<A> actions(Class<A> kind) {
+            return actions.stream().filter(kind::isInstance).map(kind::cast).toList();
+        }
     }
 
     /// @param expression a one-part [Expression.ColumnReference] for a plain column
@@ -107,7 +112,7 @@ public sealed interface TableStatement extends Statement {
             SortItem.Direction direction,
             SortItem.Nulls nulls,
             int position)
-            implements Node {
+            implements Node, Collated {
         public IndexElement {
             operatorClassOptions = List.copyOf(operatorClassOptions);
         }
@@ -124,7 +129,7 @@ public sealed interface TableStatement extends Statement {
             @Nullable QualifiedName collation,
             List<Constraint> constraints,
             int position)
-            implements TableElement {
+            implements TableElement, Collated {
         public ColumnDefinition {
             constraints = List.copyOf(constraints);
         }
