@@ -3,17 +3,12 @@ package io.quorate.region;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.env.Promise;
-import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.layout.Generation;
 import io.quorate.region.layout.VersionEngine;
-import io.quorate.region.testing.OldLayout;
-import io.quorate.region.testing.RegionCluster;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -55,37 +50,6 @@ class HistoryExpiryTest extends ReshapedStores {
         collect(cluster.oracle().next());
 
         await(() -> changeIndexBytes() == 0);
-    }
-
-    /// RocksDB creates the history's column family only after the manual compactions under way.
-    @Test
-    void aSnapshotIsInstalledWhileTheFirstGenerationWaitsForTheEngine() {
-        start(NO_LOG_KEPT);
-        run(2);
-        OldLayout.rewrite(cluster.node(THREE).engine());
-        cluster.losePower(THREE);
-        commit("a", "missed");
-        compactLogs();
-        Promise<Boolean> waits = new Promise<>();
-        Promise<Boolean> compacted = new Promise<>();
-        cluster.observingWrites((_, batch) -> {
-            if (batch.writes().stream().anyMatch(HistoryExpiryTest::isOfLaterGeneration)) {
-                waits.complete(true);
-                compacted.await();
-            }
-        });
-        cluster.restart(THREE);
-        cluster.awaitRunning(THREE);
-        await(waits::isDone);
-
-        await(() -> cluster.isSame(RegionCluster.NODES));
-
-        compacted.complete(true);
-        await(() -> new VersionEngine(cluster.node(THREE).engine()).usesGenerations());
-    }
-
-    private static boolean isOfLaterGeneration(EngineBatch.Write write) {
-        return write.family() == Family.WRITE && Generation.isInKeySpace(write.key());
     }
 
     private Timestamp collectUpToARollback() {

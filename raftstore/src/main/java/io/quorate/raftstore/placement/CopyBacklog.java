@@ -55,9 +55,8 @@ final class CopyBacklog {
     static SortedMap<NodeId, Long> of(ClusterState state, List<Operator> planned) {
         CopyBacklog backlog = new CopyBacklog(state);
         for (StoreReport report : state.reports()) {
-            StoreReport.Sizes sizes = report.sizes();
             for (int i = 0; i < report.led().size(); i++) {
-                long bytes = sizes == null ? 0 : sizes.led().get(i).bytes();
+                long bytes = report.sizes().led().get(i).bytes();
                 backlog.count(report.led().get(i), REPLICA_BYTES + bytes);
             }
         }

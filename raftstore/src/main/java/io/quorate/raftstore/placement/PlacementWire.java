@@ -16,20 +16,13 @@ import java.util.List;
 final class PlacementWire {
     private static final int VERSION = 3;
 
-    /// Of a report that ends with sizes.
-    private static final int SIZES_VERSION = 4;
-
+    /// A report has its own version. A byte announces its sizes, as if they could be absent.
     private static final Codec<StoreReport> REPORTS =
-            Codecs.tagged(StoreReport.class)
-                    .with(
-                            VERSION,
-                            StoreReport.class,
-                            report -> report.sizes() == null,
-                            withoutLeaders(Codecs.record(StoreReport.class).without("sizes", null)))
-                    .with(
-                            SIZES_VERSION,
-                            StoreReport.class,
-                            withoutLeaders(Codecs.record(StoreReport.class)));
+            Codecs.versioned(
+                    4,
+                    withoutLeaders(
+                            Codecs.record(StoreReport.class)
+                                    .with("sizes", Codecs.versioned(1, StoreReport.Sizes.class))));
 
     private static final Codec<Operator.Step> STEPS =
             Codecs.tagged(Operator.Step.class)

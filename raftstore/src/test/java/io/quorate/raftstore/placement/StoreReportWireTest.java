@@ -12,26 +12,17 @@ import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.StoreReport;
 import java.util.HexFormat;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class StoreReportWireTest {
-    /// As written by release 0.3.0.
-    private static final String WITHOUT_SIZES = "030201070501010200000000000901000108000102";
-
     @Test
-    void aReportWithoutSizesHasTheReleasedBytes() {
-        assertThat(HexFormat.of().formatHex(roundTrip(null))).isEqualTo(WITHOUT_SIZES);
+    void aReportHasTheReleasedBytes() {
+        StoreReport.Measure led = new StoreReport.Measure(5, 7, List.of(ByteSlice.utf8("k")));
+        assertThat(HexFormat.of().formatHex(roundTrip(new StoreReport.Sizes(9, List.of(led)))))
+                .isEqualTo("040201070501010200000000000901000108000102" + "010901050701016b");
     }
 
-    @Test
-    void aReportWithSizesHasANewVersion() {
-        StoreReport.Measure led =
-                new StoreReport.Measure(500L << 20, 7, List.of(ByteSlice.utf8("k")));
-        assertThat(roundTrip(new StoreReport.Sizes(2L << 40, List.of(led)))).startsWith(4);
-    }
-
-    private static byte[] roundTrip(StoreReport.@Nullable Sizes sizes) {
+    private static byte[] roundTrip(StoreReport.Sizes sizes) {
         NodeId node = new NodeId(2);
         GroupReport led =
                 new GroupReport(

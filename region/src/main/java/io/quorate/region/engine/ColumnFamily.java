@@ -14,7 +14,6 @@ enum ColumnFamily {
     LOCK(Family.LOCK),
     WRITE(Family.WRITE),
     STATE(Family.STATE),
-    /// Created by its first write, because release 0.5.0 cannot open a database that has it.
     HISTORY(Family.WRITE);
 
     private final Family family;

@@ -32,8 +32,8 @@ final class CompactionHold {
     }
 
     /// Pauses the families that are too large for the room, and resumes the others.
-    void adjust(List<ColumnFamilies.Open> families, long roomBytes) throws RocksDBException {
-        for (ColumnFamilies.Open family : families) {
+    void adjust(List<OpenFamily> families, long roomBytes) throws RocksDBException {
+        for (OpenFamily family : families) {
             boolean pauses =
                     roomBytes != Long.MAX_VALUE
                             && db.getLongProperty(family.handle(), "rocksdb.live-sst-files-size")
@@ -45,10 +45,10 @@ final class CompactionHold {
     }
 
     /// Returns the families that compact. A paused one has no backlog that waiting would shorten.
-    List<ColumnFamilyHandle> running(List<ColumnFamilies.Open> families) {
+    List<ColumnFamilyHandle> running(List<OpenFamily> families) {
         return families.stream()
                 .filter(family -> !paused.contains(family.id()))
-                .map(ColumnFamilies.Open::handle)
+                .map(OpenFamily::handle)
                 .toList();
     }
 

@@ -25,9 +25,6 @@ public final class EngineDirectory {
     /// Grows when an older release could no longer read the records.
     static final int FORMAT = 2;
 
-    /// The format of a directory without [ColumnFamily#HISTORY].
-    private static final int FORMAT_WITHOUT_HISTORY = 1;
-
     private static final Logger log = LoggerFactory.getLogger(EngineDirectory.class);
     private static final String FORMAT_FILE = "QUORATE-FORMAT";
     private static final String CORRUPT_FILE = "QUORATE-CORRUPT";
@@ -101,15 +98,13 @@ public final class EngineDirectory {
         }
     }
 
-    /// Makes the directory if need be, and refuses one that a newer release wrote.
+    /// Makes the directory if need be, and refuses one that a newer release wrote. It raises an
+    /// older format, because opening the database adds the missing column families.
     void prepare() {
         Path file = directory.resolve(FORMAT_FILE);
         try {
             PrivateFiles.createDirectory(directory);
-            if (!Files.exists(file)) {
-                writeFormat(file, FORMAT_WITHOUT_HISTORY);
-            }
-            int found = readFormat(file);
+            int found = Files.exists(file) ? readFormat(file) : 0;
             if (found > FORMAT) {
                 throw new QuorateException(
                                 ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -121,32 +116,13 @@ public final class EngineDirectory {
                                         + FORMAT)
                         .withHint("Start the release that wrote it, or a newer one.");
             }
+            if (found < FORMAT) {
+                writeFormat(file);
+            }
         } catch (IOException e) {
-            throw unusable(e);
+            throw new QuorateException(
+                    ErrorCode.IO_ERROR, "cannot use the data directory " + directory, e);
         }
-    }
-
-    /// Returns whether the database may have the column family of the history.
-    boolean hasHistoryFormat() {
-        try {
-            return readFormat(directory.resolve(FORMAT_FILE)) > FORMAT_WITHOUT_HISTORY;
-        } catch (IOException e) {
-            throw unusable(e);
-        }
-    }
-
-    /// Makes older releases refuse the directory, before the column family of the history is created.
-    void raiseFormat() {
-        try {
-            writeFormat(directory.resolve(FORMAT_FILE), FORMAT);
-        } catch (IOException e) {
-            throw unusable(e);
-        }
-    }
-
-    private QuorateException unusable(IOException cause) {
-        return new QuorateException(
-                ErrorCode.IO_ERROR, "cannot use the data directory " + directory, cause);
     }
 
     /// Unpacks RocksDB's library here, loads it, and deletes the file. RocksDB itself would leave 17 MB in
@@ -193,9 +169,9 @@ public final class EngineDirectory {
         }
     }
 
-    private void writeFormat(Path file, int format) throws IOException {
+    private void writeFormat(Path file) throws IOException {
         Path fresh = directory.resolve(FORMAT_FILE + ".new");
-        byte[] text = (format + "\n").getBytes(StandardCharsets.US_ASCII);
+        byte[] text = (FORMAT + "\n").getBytes(StandardCharsets.US_ASCII);
         try (FileChannel channel =
                 FileChannel.open(
                         fresh,

@@ -3,8 +3,10 @@ package io.quorate.region.engine;
 import io.quorate.common.bytes.ByteSlice;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /// One compaction down to the last level, which any thread may cancel, also after it is closed.
@@ -18,13 +20,9 @@ final class ManualCompaction implements AutoCloseable {
                     .setCanceled(false);
 
     /// Without an upper bound it takes the whole family.
-    void run(
-            ColumnFamilies families,
-            ColumnFamily family,
-            ByteSlice lower,
-            @Nullable ByteSlice upper)
+    void run(RocksDB db, ColumnFamilyHandle family, ByteSlice lower, @Nullable ByteSlice upper)
             throws RocksDBException {
-        families.compact(
+        db.compactRange(
                 family,
                 upper == null ? null : lower.asReadOnlyArray(),
                 upper == null ? null : upper.asReadOnlyArray(),

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
@@ -66,9 +65,6 @@ public final class RocksEngine implements StorageEngine {
     /// RocksDB estimates by blocks; smaller ranges are counted.
     private static final long COUNTED_BYTES_MAX = 256 << 10;
 
-    /// Room for the files that RocksDB rewrites when it creates a column family.
-    private static final long NEW_FAMILY_BYTES = 256 << 10;
-
     /// As many readers as there may be at one time, or some more.
     private static final int IDLE_MAX = 8;
 
@@ -89,7 +85,10 @@ public final class RocksEngine implements StorageEngine {
     private final DiskFullWait diskFull = new DiskFullWait();
     private final SpaceReclaimer reclaimer;
     private final CompactionHold hold;
-    private final ColumnFamilies families;
+
+    /// In the order of [ColumnFamily].
+    private final List<OpenFamily> families;
+
     private final List<AutoCloseable> owned;
     private final WriteOptions unlogged;
     private final ReadOptions newest;
@@ -119,7 +118,6 @@ public final class RocksEngine implements StorageEngine {
     private RocksEngine(
             RocksDB db,
             List<ColumnFamilyHandle> handles,
-            ColumnFamilyDescriptor history,
             List<AutoCloseable> owned,
             EngineErrors errors,
             Statistics statistics,
@@ -147,20 +145,21 @@ public final class RocksEngine implements StorageEngine {
         this.db = db;
         this.owned = owned;
         hold = new CompactionHold(db);
-        Function<ColumnFamilyHandle, ColumnFamilies.Open> opener =
-                handle ->
-                        new ColumnFamilies.Open(
-                                handle,
-                                handle.getID(),
-                                new RangeSizes(db, handle, forUnfilteredFiles),
-                                new SmallFileMerger(
-                                        db,
-                                        handle,
-                                        backlog.fileBytes(),
-                                        tuning,
-                                        errors.home()::freeBytes,
-                                        () -> isStopping));
-        families = own(owned, new ColumnFamilies(db, errors.home(), handles, history, opener));
+        families =
+                handles.stream()
+                        .map(handle ->
+                                new OpenFamily(
+                                        own(owned, handle),
+                                        handle.getID(),
+                                        new RangeSizes(db, handle, forUnfilteredFiles),
+                                        new SmallFileMerger(
+                                                db,
+                                                handle,
+                                                backlog.fileBytes(),
+                                                tuning,
+                                                errors.home()::freeBytes,
+                                                () -> isStopping)))
+                        .toList();
         // The other families hold short-lived data, and the history has no filters.
         shapes =
                 List.of(
@@ -252,10 +251,6 @@ public final class RocksEngine implements StorageEngine {
                         own(owned, backlog.limit(tuning.newFamilyOptions(family, cache, bloom)));
                 descriptors.add(new ColumnFamilyDescriptor(family.rocksName(), familyOptions));
             }
-            ColumnFamilyDescriptor history = descriptors.getLast();
-            if (!home.hasHistoryFormat()) {
-                descriptors.removeLast();
-            }
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             RocksDB db = RocksDB.open(options, directory.toString(), descriptors, handles);
             owned.add(db);
@@ -269,7 +264,6 @@ public final class RocksEngine implements StorageEngine {
             return new RocksEngine(
                     db,
                     handles,
-                    history,
                     owned,
                     errors,
                     statistics,
@@ -302,23 +296,9 @@ public final class RocksEngine implements StorageEngine {
         }
     }
 
-    private byte[] bytesOf(EngineBatch batch) throws RocksDBException {
-        if (!families.has(ColumnFamily.HISTORY)) {
-            for (EngineBatch.Write write : batch.writes()) {
-                create(ColumnFamily.of(write.family(), write.key()));
-            }
-        }
+    private byte[] bytesOf(EngineBatch batch) {
         return BatchBytes.of(
-                batch, write -> families.get(ColumnFamily.of(write.family(), write.key())).id());
-    }
-
-    private void create(ColumnFamily family) throws RocksDBException {
-        if (!families.has(family)) {
-            diskFull.retry(() -> {
-                requireRoom(NEW_FAMILY_BYTES);
-                families.create(family);
-            });
-        }
+                batch, write -> opened(ColumnFamily.of(write.family(), write.key())).id());
     }
 
     @Override
@@ -413,7 +393,7 @@ public final class RocksEngine implements StorageEngine {
             reclaimer.run();
             long ingested = ingestFiles.get();
             boolean isLoading = ingestFilesAtLastMerge.getAndSet(ingested) != ingested;
-            for (ColumnFamilies.Open family : families.all()) {
+            for (OpenFamily family : families) {
                 family.merger().merge(isLoading);
             }
             // Idle iterators keep the replaced files.
@@ -438,7 +418,7 @@ public final class RocksEngine implements StorageEngine {
     public void limitCompactions(long roomBytes) {
         enter();
         try {
-            hold.adjust(families.all(), roomBytes);
+            hold.adjust(families, roomBytes);
             deletions.adjust(roomBytes != Long.MAX_VALUE);
         } catch (RocksDBException e) {
             throw failed("measure", e);
@@ -466,7 +446,7 @@ public final class RocksEngine implements StorageEngine {
         try (ManualCompaction compaction = new ManualCompaction()) {
             cancelled.whenDone(_ -> compaction.cancel());
             freeIdle();
-            compaction.run(families, ColumnFamily.of(family, lower), lower, upper);
+            compaction.run(db, handle(family, lower), lower, upper);
             freeIdle();
         } catch (RocksDBException e) {
             if (!cancelled.isDone()) {
@@ -597,13 +577,13 @@ public final class RocksEngine implements StorageEngine {
     /// About how many bytes a range has before compression, deleted keys included.
     long storedBytes(ColumnFamily family, ByteSlice lower, ByteSlice upper)
             throws RocksDBException {
-        return families.get(family).sizes().estimate(lower, upper);
+        return opened(family).sizes().estimate(lower, upper);
     }
 
     /// See [RangeSizes#compactionBytes].
     long compactionBytes(ColumnFamily family, ByteSlice lower, ByteSlice upper)
             throws RocksDBException {
-        return families.get(family).sizes().compactionBytes(lower, upper);
+        return opened(family).sizes().compactionBytes(lower, upper);
     }
 
     @Override
@@ -630,7 +610,7 @@ public final class RocksEngine implements StorageEngine {
                     db.getLongProperty(handle(ColumnFamily.LOCK), DELETES_IN_MEMORY));
             diskFull.retry(() -> {
                 requireRoomToFlush();
-                families.flush(options);
+                db.flush(options, families.stream().map(OpenFamily::handle).toList());
             });
         } catch (RocksDBException e) {
             throw failed("flush", e);
@@ -685,7 +665,7 @@ public final class RocksEngine implements StorageEngine {
                 new CompactRangeOptions()
                         .setExclusiveManualCompaction(false)
                         .setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
-            families.compact(ColumnFamily.LOCK, null, null, options);
+            db.compactRange(handle(ColumnFamily.LOCK), null, null, options);
         } catch (RocksDBException e) {
             throw failed("compact", e);
         } finally {
@@ -724,7 +704,7 @@ public final class RocksEngine implements StorageEngine {
     public double backlog() {
         enter();
         try {
-            return backlog.of(db, hold.running(families.all()));
+            return backlog.of(db, hold.running(families));
         } catch (RocksDBException e) {
             throw failed("measure", e);
         } finally {
@@ -748,7 +728,6 @@ public final class RocksEngine implements StorageEngine {
 
     /// Moves sorted files that do not overlap into a family, durably.
     void ingest(ColumnFamily family, List<String> files) throws RocksDBException {
-        create(family);
         try (IngestExternalFileOptions options =
                 new IngestExternalFileOptions().setMoveFiles(true)) {
             add(() -> db.ingestExternalFile(handle(family), files, options));
@@ -786,24 +765,20 @@ public final class RocksEngine implements StorageEngine {
         return diskFull;
     }
 
-    ColumnFamilies families() {
-        return families;
-    }
-
     RocksDB db() {
         return db;
     }
 
+    private OpenFamily opened(ColumnFamily family) {
+        return families.get(family.ordinal());
+    }
+
     ColumnFamilyHandle handle(ColumnFamily family) {
-        return families.get(family).handle();
+        return opened(family).handle();
     }
 
     ColumnFamilyHandle handle(Family family, ByteSlice key) {
         return handle(ColumnFamily.of(family, key));
-    }
-
-    boolean has(ColumnFamily family) {
-        return families.has(family);
     }
 
     /// Looks up a key on the calling thread, which may wait for the disk. See [RocksReads].

@@ -121,9 +121,7 @@ final class SpaceReclaimer implements AutoCloseable {
     void run() throws RocksDBException {
         if (!hasRecovered) {
             for (ColumnFamily family : ColumnFamily.values()) {
-                if (engine.has(family)) {
-                    findTombstones(family);
-                }
+                findTombstones(family);
             }
             hasRecovered = true;
         }
@@ -216,12 +214,11 @@ final class SpaceReclaimer implements AutoCloseable {
             engine.deleteFilesIfEmpty(range.family(), range.lower(), range.upper());
         }
         for (Garbage range : compacted) {
-            engine.families()
-                    .compact(
-                            range.family(),
-                            range.lower().asReadOnlyArray(),
-                            range.upper().asReadOnlyArray(),
-                            options);
+            db.compactRange(
+                    engine.handle(range.family()),
+                    range.lower().asReadOnlyArray(),
+                    range.upper().asReadOnlyArray(),
+                    options);
         }
     }
 

@@ -57,7 +57,6 @@ public final class HistoryExpiry {
     private volatile @Nullable Long unreviewedSinceNanos;
 
     // Owned by the thread.
-    private boolean isPrepared;
     private boolean needsReview = true;
     private @Nullable GenerationPurge purge;
 
@@ -128,11 +127,6 @@ public final class HistoryExpiry {
 
     /// Does the next piece of work, and returns how long to wait afterwards.
     private long step() {
-        if (!engine.usesGenerations() && !isPrepared) {
-            // Before the page begins, or snapshots would wait as long as this does.
-            engine.prepareGenerations();
-            isPrepared = true;
-        }
         if (!store.installs().tryBeginPage()) {
             return INSTALL_WAIT_NANOS;
         }

@@ -136,14 +136,6 @@ public final class VersionEngine implements StorageEngine {
         return isEmpty(generations.open().storedRange(ByteSlice.EMPTY, null));
     }
 
-    /// Makes the first write to the generations' key space, which may wait for a long compaction and
-    /// is otherwise left to an applier. Call it without holding a lock.
-    public void prepareGenerations() {
-        EngineBatch first = new EngineBatch();
-        first.delete(Family.WRITE, Generation.KEY_SPACE);
-        stored.write(first);
-    }
-
     /// Closes the open generation and begins the next one. Does nothing during a bulk load.
     ///
     /// @param newestLoaded an upper bound on the timestamps of the records that were in the engine

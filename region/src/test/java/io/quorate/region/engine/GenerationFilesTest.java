@@ -57,14 +57,16 @@ final class GenerationFilesTest {
         }
     }
 
-    /// A node can return to release 0.5.0 until the cluster version rises.
     @Test
-    void theFormatRisesWithTheFirstRecordOfAGeneration() throws IOException, RocksDBException {
-        try (VersionEngine engine = new VersionEngine(open("store"))) {
+    void aStoreWithoutTheFamilyOfTheHistoryGainsIt() throws IOException, RocksDBException {
+        RocksEngine old = open("store");
+        try (VersionEngine engine = new VersionEngine(old)) {
             commit(engine, 10);
             commit(engine, 20);
             engine.flush();
+            old.db().dropColumnFamily(old.handle(ColumnFamily.HISTORY));
         }
+        Files.writeString(directory.resolve("store/QUORATE-FORMAT"), "1\n");
         assertFormat("1", 4);
 
         try (VersionEngine engine = new VersionEngine(open("store"))) {

@@ -4,20 +4,18 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// What a store tells the coordinator.
 ///
 /// @param followed the groups of which it holds a replica that does not lead
 /// @param peers the members of all its groups, as its replicas know them
-/// @param sizes null before cluster version 4
 public record StoreReport(
         NodeId node,
         List<GroupReport> led,
         List<GroupId> followed,
         List<Pin> pins,
         List<NodeId> peers,
-        @Nullable Sizes sizes) {
+        Sizes sizes) {
     /// @param diskBytes the capacity of its disk; 0 if unknown
     /// @param led one for each group that it leads, in the same order
     public record Sizes(long diskBytes, List<Measure> led) {}

@@ -49,10 +49,9 @@ public record ClusterState(
         }
         Set<GroupId> awaited = new HashSet<>();
         for (StoreReport report : reports) {
-            StoreReport.Sizes sizes = report.sizes();
-            for (int i = 0; sizes != null && i < report.led().size(); i++) {
+            for (int i = 0; i < report.led().size(); i++) {
                 GroupReport group = report.led().get(i);
-                if (isAwaited(group, sizes.led().get(i).bytes(), rules)) {
+                if (isAwaited(group, report.sizes().led().get(i).bytes(), rules)) {
                     awaited.add(group.id());
                 }
             }

@@ -196,17 +196,14 @@ final class Plan {
         Map<GroupId, PlannedGroup> byId =
                 LinkedHashMap.newLinkedHashMap(
                         state.reports().stream().mapToInt(report -> report.led().size()).sum());
-        // Groups are counted, not weighed, until every node reports sizes.
-        boolean hasSizes = state.reports().stream().allMatch(report -> report.sizes() != null);
         for (StoreReport report : state.reports()) {
-            StoreReport.Sizes sizes = hasSizes ? report.sizes() : null;
             for (int i = 0; i < report.led().size(); i++) {
                 GroupReport group = report.led().get(i);
                 byId.merge(
                         group.id(),
                         new PlannedGroup(
                                 group,
-                                sizes == null ? null : sizes.led().get(i),
+                                report.sizes().led().get(i),
                                 wantedVotersOf(group),
                                 this::store),
                         (one, other) -> one.report.term() > other.report.term() ? one : other);
@@ -228,9 +225,8 @@ final class Plan {
     private void readDisks() {
         Map<NodeId, Long> disks = new HashMap<>();
         for (StoreReport report : state.reports()) {
-            StoreReport.Sizes sizes = report.sizes();
-            if (sizes != null && sizes.diskBytes() > 0) {
-                disks.put(report.node(), sizes.diskBytes());
+            if (report.sizes().diskBytes() > 0) {
+                disks.put(report.node(), report.sizes().diskBytes());
             }
         }
         List<Long> sorted = disks.values().stream().sorted().toList();

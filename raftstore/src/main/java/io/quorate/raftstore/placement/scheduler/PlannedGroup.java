@@ -93,23 +93,20 @@ final class PlannedGroup {
 
     PlannedGroup(
             GroupReport report,
-            StoreReport.@Nullable Measure measure,
+            StoreReport.Measure measure,
             int wantedVoters,
             Function<NodeId, StoreTally> stores) {
         this.report = report;
-        bytes = measure == null ? 0 : measure.bytes();
-        sampledKeys = measure == null ? List.of() : measure.sampledKeys();
-        fillCost = measure != null && bytes < UNIT_BYTES ? 1 : FILL_COST_MAX;
+        bytes = measure.bytes();
+        sampledKeys = measure.sampledKeys();
+        fillCost = bytes < UNIT_BYTES ? 1 : FILL_COST_MAX;
 
         sizeUnits = bytes / UNIT_BYTES;
         this.wantedVoters = wantedVoters;
         Membership members = report.members();
         leader = stores.apply(report.leader());
         // A lull must not make a group look light enough to move.
-        load =
-                measure != null && leader.isShort()
-                        ? Math.max(report.load(), measure.meanLoad())
-                        : report.load();
+        load = leader.isShort() ? Math.max(report.load(), measure.meanLoad()) : report.load();
         voters = new ArrayList<>(members.voters().size());
         members.voters().forEach(voter -> voters.add(stores.apply(voter)));
         learner = members.learners().isEmpty() ? null : stores.apply(members.learners().getFirst());

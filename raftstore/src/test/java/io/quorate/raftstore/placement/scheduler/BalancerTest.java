@@ -39,7 +39,7 @@ class BalancerTest {
     }
 
     @Test
-    void bytesAreEvenedOutOnceAllNodesReportThemAndNoiseMovesNothingBack() {
+    void bytesAreEvenedOutAndNoiseMovesNothingBack() {
         ModelCluster cluster = new ModelCluster(1);
         cluster.tellsUsage = false;
         cluster.addNodes(6, 1);
@@ -53,10 +53,6 @@ class BalancerTest {
         ToLongFunction<GroupReport> bytes =
                 group -> large.contains(group.id()) ? 500 << 20 : 1 << 20;
         cluster.groupBytes = bytes;
-        cluster.withoutSizes.add(new NodeId(2));
-        assertThat(Scheduler.plan(cluster.state())).isEmpty();
-
-        cluster.withoutSizes.clear();
         cluster.converge();
         LongSummaryStatistics held = cluster.perNode(group -> group.members().all(), bytes);
         assertThat((double) held.getMax() / held.getMin()).isLessThan(1.1);

@@ -95,9 +95,6 @@ final class ModelCluster {
     ToLongFunction<GroupReport> groupBytes = _ -> 0;
     ToLongFunction<NodeId> diskBytes = _ -> 1L << 40;
 
-    /// The nodes that report no sizes, as before cluster version 4.
-    final Set<NodeId> withoutSizes = new HashSet<>();
-
     /// Whether the nodes tell their usage, as from cluster version 3.
     boolean tellsUsage = true;
 
@@ -404,23 +401,20 @@ final class ModelCluster {
                                 new ArrayList<>(),
                                 reports.isEmpty() ? pins : List.of(),
                                 List.of(),
-                                withoutSizes.contains(node)
-                                        ? null
-                                        : new StoreReport.Sizes(
-                                                diskBytes.applyAsLong(node), new ArrayList<>())));
+                                new StoreReport.Sizes(
+                                        diskBytes.applyAsLong(node), new ArrayList<>())));
             }
         }
         for (GroupReport group : groups) {
             reports.get(group.leader()).led().add(group);
-            StoreReport.Sizes sizes = reports.get(group.leader()).sizes();
-            if (sizes != null) {
-                sizes.led()
-                        .add(
-                                new StoreReport.Measure(
-                                        groupBytes.applyAsLong(group),
-                                        group.load(),
-                                        samples.getOrDefault(group.id(), List.of())));
-            }
+            reports.get(group.leader())
+                    .sizes()
+                    .led()
+                    .add(
+                            new StoreReport.Measure(
+                                    groupBytes.applyAsLong(group),
+                                    group.load(),
+                                    samples.getOrDefault(group.id(), List.of())));
             for (NodeId member : group.members().all()) {
                 if (isLive(member) && !member.equals(group.leader())) {
                     reports.get(member).followed().add(group.id());

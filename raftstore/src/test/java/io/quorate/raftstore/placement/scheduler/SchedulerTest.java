@@ -19,6 +19,7 @@ import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.StoreReport;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -192,7 +193,7 @@ class SchedulerTest {
                         true,
                         GROUP);
         StoreReport ofAnchor =
-                new StoreReport(one, List.of(anchor), List.of(), List.of(), List.of(), null);
+                new StoreReport(one, List.of(anchor), List.of(), List.of(), List.of(), sizes(1));
         assertThat(plan(nodes, PlacementRules.NONE, ofAnchor, report(partner))).isEqualTo(expected);
     }
 
@@ -216,7 +217,12 @@ class SchedulerTest {
     void aReplicaThatMissedItsRemovalIsEvicted() {
         StoreReport stale =
                 new StoreReport(
-                        new NodeId(4), List.of(), List.of(GROUP), List.of(), ids("1 2 4"), null);
+                        new NodeId(4),
+                        List.of(),
+                        List.of(GROUP),
+                        List.of(),
+                        ids("1 2 4"),
+                        sizes(0));
         assertThat(plan("1 2 3 4", null, report("1 2 3"), stale)).isEqualTo("evict 4");
     }
 
@@ -224,7 +230,12 @@ class SchedulerTest {
     void aNodeIsDrainedOnlyWhenEveryKeyHasALeaderWithoutIt() {
         StoreReport lagging =
                 new StoreReport(
-                        new NodeId(2), List.of(), List.of(GROUP), List.of(), ids("1 2 4"), null);
+                        new NodeId(2),
+                        List.of(),
+                        List.of(GROUP),
+                        List.of(),
+                        ids("1 2 4"),
+                        sizes(0));
         StoreReport firstHalf = report("1 2 3", new KeySpan(ByteSlice.EMPTY, ByteSlice.utf8("m")));
         StoreReport secondHalf = report("2 1 3", new KeySpan(ByteSlice.utf8("m"), null));
         assertThat(state("1 2 3 4-", null, firstHalf, secondHalf).drained()).isEqualTo(ids("4"));
@@ -298,12 +309,19 @@ class SchedulerTest {
         NodeId leader = ids(text.substring(0, 1)).getFirst();
         Membership members = members(text);
         GroupReport group = new GroupReport(GROUP, leader, 1, members, keys, 0, true, null);
-        return new StoreReport(leader, List.of(group), List.of(), List.of(), members.all(), null);
+        return new StoreReport(
+                leader, List.of(group), List.of(), List.of(), members.all(), sizes(1));
+    }
+
+    private static StoreReport.Sizes sizes(int groups) {
+        return new StoreReport.Sizes(
+                0, Collections.nCopies(groups, new StoreReport.Measure(0, 0, List.of())));
     }
 
     private static StoreReport pin(int target, long ageMillis) {
         StoreReport.Pin pin = new StoreReport.Pin(GROUP, new NodeId(target), ageMillis);
-        return new StoreReport(new NodeId(2), List.of(), List.of(), List.of(pin), List.of(), null);
+        return new StoreReport(
+                new NodeId(2), List.of(), List.of(), List.of(pin), List.of(), sizes(0));
     }
 
     private static Membership members(String text) {
