@@ -24,7 +24,6 @@ import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.CrossDatabaseNames;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.LaterNames;
-import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.role.LargeObjectChanges;
@@ -46,18 +45,15 @@ import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.ddl.type.TypeAlterations;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
-import io.quorate.sql.parse.ast.kind.Persistence;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -175,175 +171,82 @@ public final class DdlStatements {
         };
     }
 
+    /// Runs a statement, and returns its command tag.
     private String carryOut(
             ObjectStatement statement, DdlStatementSession session, Runnable adopt) {
-        Function<QualifiedName, String> place =
-                name -> ObjectNames.creationSchema(name, Persistence.PERMANENT, session);
-        return switch (statement) {
-            case ObjectStatement.CreateTrigger create -> {
-                new TriggerChanges(session).create(create);
-                yield "CREATE TRIGGER";
-            }
-            case ObjectStatement.RenameTrigger rename -> {
-                new TriggerChanges(session).rename(rename);
-                yield "ALTER TRIGGER";
-            }
-            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.TRIGGER -> {
-                new TriggerChanges(session).drop(drop);
-                yield "DROP TRIGGER";
-            }
-            case ObjectStatement.CreatePolicy create -> {
-                new PolicyChanges(session).create(create);
-                yield "CREATE POLICY";
-            }
-            case ObjectStatement.AlterPolicy alter -> {
-                new PolicyChanges(session).alter(alter);
-                yield "ALTER POLICY";
-            }
-            case ObjectStatement.RenamePolicy rename -> {
-                new PolicyChanges(session).rename(rename);
-                yield "ALTER POLICY";
-            }
-            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.POLICY -> {
-                new PolicyChanges(session).drop(drop);
-                yield "DROP POLICY";
-            }
+        switch (statement) {
+            case ObjectStatement.CreateTrigger create -> new TriggerChanges(session).create(create);
+            case ObjectStatement.RenameTrigger rename -> new TriggerChanges(session).rename(rename);
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.TRIGGER ->
+                    new TriggerChanges(session).drop(drop);
+            case ObjectStatement.CreatePolicy create -> new PolicyChanges(session).create(create);
+            case ObjectStatement.AlterPolicy alter -> new PolicyChanges(session).alter(alter);
+            case ObjectStatement.RenamePolicy rename -> new PolicyChanges(session).rename(rename);
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.POLICY ->
+                    new PolicyChanges(session).drop(drop);
             case ObjectStatement.OnSubscription _ ->
                     throw Check.unreachable("it commits its own steps");
-            case ObjectStatement.CreatePublication create -> {
-                new PublicationChanges(session).create(create);
-                yield "CREATE PUBLICATION";
+            case ObjectStatement.CreatePublication create ->
+                    new PublicationChanges(session).create(create);
+            case ObjectStatement.AlterPublication alter ->
+                    new PublicationChanges(session).alter(alter);
+            case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.PUBLICATION ->
+                    new PublicationChanges(session).alter(alter);
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.PUBLICATION ->
+                    new PublicationChanges(session).drop(drop);
+            case ObjectStatement.Drop drop -> new Drops(drop, session).run();
+            case ObjectStatement.OnRoutines routines -> {
+                return new RoutineChanges(session).run(routines.command());
             }
-            case ObjectStatement.AlterPublication alter -> {
-                new PublicationChanges(session).alter(alter);
-                yield "ALTER PUBLICATION";
+            case ObjectStatement.InvalidateConstraints update -> {
+                return "UPDATE " + ConstraintInvalidation.run(update, session);
             }
-            case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.PUBLICATION -> {
-                new PublicationChanges(session).alter(alter);
-                yield "ALTER PUBLICATION";
-            }
-            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.PUBLICATION -> {
-                new PublicationChanges(session).drop(drop);
-                yield "DROP PUBLICATION";
-            }
-            case ObjectStatement.Drop drop -> {
-                new Drops(drop, session).run();
-                yield "DROP " + drop.kind().sql();
-            }
-            case ObjectStatement.OnRoutines routines ->
-                    new RoutineChanges(session, place).run(routines.command());
-            case ObjectStatement.InvalidateConstraints update ->
-                    "UPDATE " + ConstraintInvalidation.run(update, session);
-            case ObjectStatement.Truncate truncate -> {
-                Truncate.run(truncate, true, session);
-                yield "TRUNCATE TABLE";
-            }
-            case ObjectStatement.CreateSequence create -> {
-                new SequenceChanges(session).create(create);
-                yield "CREATE SEQUENCE";
-            }
+            case ObjectStatement.Truncate truncate -> Truncate.run(truncate, true, session);
+            case ObjectStatement.CreateSequence create ->
+                    new SequenceChanges(session).create(create);
             case ObjectStatement.AlterObject alter
                     when alter.kind() == ObjectKind.LARGE_OBJECT
-                            && alter.action() instanceof AlterAction.OwnerTo to -> {
-                new LargeObjectChanges(session).changeOwner(alter.name(), to.owner());
-                yield "ALTER LARGE OBJECT";
-            }
-            case ObjectStatement.CommentOn comment
-                    when comment.kind() == ObjectKind.LARGE_OBJECT -> {
-                new LargeObjectChanges(session).comment(comment.name(), comment.comment());
-                yield "COMMENT";
-            }
-            case ObjectStatement.CommentOn comment -> {
-                Comments.comment(comment, session);
-                yield "COMMENT";
-            }
-            case ObjectStatement.CreateView create -> {
-                Views.create(create, session);
-                yield "CREATE VIEW";
-            }
-            case ObjectStatement.CreateSchema create -> {
-                createSchema(create, session, adopt);
-                yield "CREATE SCHEMA";
-            }
-            case ObjectStatement.CreateSearchConfiguration create -> {
-                new ConfigurationChanges(session).create(create);
-                yield "CREATE TEXT SEARCH CONFIGURATION";
-            }
-            case ObjectStatement.AlterSearchMapping alter -> {
-                new ConfigurationChanges(session).alter(alter);
-                yield "ALTER TEXT SEARCH CONFIGURATION";
-            }
+                            && alter.action() instanceof AlterAction.OwnerTo to ->
+                    new LargeObjectChanges(session).changeOwner(alter.name(), to.owner());
+            case ObjectStatement.CommentOn comment when comment.kind() == ObjectKind.LARGE_OBJECT ->
+                    new LargeObjectChanges(session).comment(comment.name(), comment.comment());
+            case ObjectStatement.CommentOn comment -> Comments.comment(comment, session);
+            case ObjectStatement.CreateView create -> Views.create(create, session);
+            case ObjectStatement.CreateSchema create -> createSchema(create, session, adopt);
+            case ObjectStatement.CreateSearchConfiguration create ->
+                    new ConfigurationChanges(session).create(create);
+            case ObjectStatement.AlterSearchMapping alter ->
+                    new ConfigurationChanges(session).alter(alter);
 
             case ObjectStatement.AlterObject alter
                     when alter.kind() == ObjectKind.DATABASE
-                            && alter.action() instanceof AlterAction.RenameTo rename -> {
-                databases(session).rename(alter.name().last(), rename.name().text());
-                yield "ALTER DATABASE";
+                            && alter.action() instanceof AlterAction.RenameTo rename ->
+                    databases(session).rename(alter.name().last(), rename.name().text());
+            case ObjectStatement.AlterObject alter -> new ObjectChanges(session).alter(alter);
+            case ObjectStatement.OnOperators operators -> {
+                return new OperatorChanges(session).run(operators.command());
             }
-            case ObjectStatement.AlterObject alter -> {
-                new ObjectChanges(session).alter(alter);
-                yield "ALTER " + alter.kind().sql();
-            }
-            case ObjectStatement.OnOperators operators ->
-                    new OperatorChanges(session, place).run(operators.command());
-            case ObjectStatement.CreateRange create -> {
-                new RangeBuilder(create, session, place).create();
-                yield "CREATE TYPE";
-            }
-            case ObjectStatement.CreateEnum create -> {
-                UserTypes.createEnum(create, session);
-                yield "CREATE TYPE";
-            }
-            case ObjectStatement.AddEnumValue add -> {
-                UserTypes.addValue(add, session);
-                yield "ALTER TYPE";
-            }
-            case ObjectStatement.RenameEnumValue rename -> {
-                UserTypes.renameValue(rename, session);
-                yield "ALTER TYPE";
-            }
-            case ObjectStatement.CreateComposite create -> {
-                UserTypes.createComposite(create, session);
-                yield "CREATE TYPE";
-            }
-            case ObjectStatement.AlterComposite alter -> {
-                TypeAlterations.alter(alter, session);
-                yield "ALTER TYPE";
-            }
-            case ObjectStatement.AlterDomain alter -> {
-                DomainChanges.apply(alter, session);
-                yield "ALTER DOMAIN";
-            }
-            case ObjectStatement.CreateDomain create -> {
-                UserTypes.createDomain(create, session);
-                yield "CREATE DOMAIN";
-            }
-            case ObjectStatement.CreateObject create -> {
-                new ObjectChanges(session).create(create);
-                yield "CREATE " + create.kind().sql();
-            }
-            case ObjectStatement.RefreshCollation refresh -> {
-                new CollationChanges(session).refresh(refresh.name());
-                yield "ALTER COLLATION";
-            }
-            case ObjectStatement.RefreshMaterializedView refresh -> {
-                MaterializedViews.refresh(refresh, session);
-                yield "REFRESH MATERIALIZED VIEW";
-            }
-            case ObjectStatement.AlterSequence alter -> {
-                new SequenceChanges(session).alter(alter);
-                yield "ALTER SEQUENCE";
-            }
+            case ObjectStatement.CreateRange create -> new RangeBuilder(create, session).create();
+            case ObjectStatement.CreateEnum create -> UserTypes.createEnum(create, session);
+            case ObjectStatement.AddEnumValue add -> UserTypes.addValue(add, session);
+            case ObjectStatement.RenameEnumValue rename -> UserTypes.renameValue(rename, session);
+            case ObjectStatement.CreateComposite create ->
+                    UserTypes.createComposite(create, session);
+            case ObjectStatement.AlterComposite alter -> TypeAlterations.alter(alter, session);
+            case ObjectStatement.AlterDomain alter -> DomainChanges.apply(alter, session);
+            case ObjectStatement.CreateDomain create -> UserTypes.createDomain(create, session);
+            case ObjectStatement.CreateObject create -> new ObjectChanges(session).create(create);
+            case ObjectStatement.RefreshCollation refresh ->
+                    new CollationChanges(session).refresh(refresh.name());
+            case ObjectStatement.RefreshMaterializedView refresh ->
+                    MaterializedViews.refresh(refresh, session);
+            case ObjectStatement.AlterSequence alter -> new SequenceChanges(session).alter(alter);
             case ObjectStatement.CreateDatabase create -> {
                 refuseInBlock("CREATE DATABASE", session);
                 databases(session)
                         .create(create, (oid, owner) -> Ownership.change(oid, owner, session));
-                yield "CREATE DATABASE";
             }
-            case ObjectStatement.AlterDatabase alter -> {
-                databases(session).alter(alter);
-                yield "ALTER DATABASE";
-            }
+            case ObjectStatement.AlterDatabase alter -> databases(session).alter(alter);
             case ObjectStatement.DropDatabase drop -> {
                 refuseInBlock("DROP DATABASE", session);
                 DatabaseDescriptor dropped =
@@ -354,17 +257,59 @@ public final class DdlStatements {
                                     other -> session.principal().requireSignal(other.user(), true));
                 }
                 databases(session).drop(drop);
-                yield "DROP DATABASE";
             }
-            case ObjectStatement.Tuning tuning -> StorageHints.accept(tuning, session);
-            case ObjectStatement.UpdateExtension update -> {
-                Extensions.update(update, session);
-                yield "ALTER EXTENSION";
+            case ObjectStatement.Tuning tuning -> {
+                return StorageHints.accept(tuning, session);
             }
-            case ObjectStatement.CreateExtension create -> {
-                Extensions.create(create, session, member -> runInScript(member, session));
-                yield "CREATE EXTENSION";
-            }
+            case ObjectStatement.UpdateExtension update -> Extensions.update(update, session);
+            case ObjectStatement.CreateExtension create ->
+                    Extensions.create(create, session, member -> runInScript(member, session));
+        }
+        return tagOf(statement);
+    }
+
+    private static String tagOf(ObjectStatement statement) {
+        return switch (statement) {
+            case ObjectStatement.CreateTrigger _ -> "CREATE TRIGGER";
+            case ObjectStatement.RenameTrigger _ -> "ALTER TRIGGER";
+            case ObjectStatement.CreatePolicy _ -> "CREATE POLICY";
+            case ObjectStatement.AlterPolicy _, ObjectStatement.RenamePolicy _ -> "ALTER POLICY";
+            case ObjectStatement.CreatePublication _ -> "CREATE PUBLICATION";
+            case ObjectStatement.AlterPublication _ -> "ALTER PUBLICATION";
+            case ObjectStatement.Drop drop -> "DROP " + drop.kind().sql();
+            case ObjectStatement.Truncate _ -> "TRUNCATE TABLE";
+            case ObjectStatement.CreateSequence _ -> "CREATE SEQUENCE";
+            case ObjectStatement.CommentOn _ -> "COMMENT";
+            case ObjectStatement.CreateView _ -> "CREATE VIEW";
+            case ObjectStatement.CreateSchema _ -> "CREATE SCHEMA";
+            case ObjectStatement.CreateSearchConfiguration _ -> "CREATE TEXT SEARCH CONFIGURATION";
+            case ObjectStatement.AlterSearchMapping _ -> "ALTER TEXT SEARCH CONFIGURATION";
+            case ObjectStatement.AlterObject alter -> "ALTER " + alter.kind().sql();
+            case ObjectStatement.CreateRange _,
+                    ObjectStatement.CreateEnum _,
+                    ObjectStatement.CreateComposite _ ->
+                    "CREATE TYPE";
+            case ObjectStatement.AddEnumValue _,
+                    ObjectStatement.RenameEnumValue _,
+                    ObjectStatement.AlterComposite _ ->
+                    "ALTER TYPE";
+            case ObjectStatement.AlterDomain _ -> "ALTER DOMAIN";
+            case ObjectStatement.CreateDomain _ -> "CREATE DOMAIN";
+            case ObjectStatement.CreateObject create -> "CREATE " + create.kind().sql();
+            case ObjectStatement.RefreshCollation _ -> "ALTER COLLATION";
+            case ObjectStatement.RefreshMaterializedView _ -> "REFRESH MATERIALIZED VIEW";
+            case ObjectStatement.AlterSequence _ -> "ALTER SEQUENCE";
+            case ObjectStatement.CreateDatabase _ -> "CREATE DATABASE";
+            case ObjectStatement.AlterDatabase _ -> "ALTER DATABASE";
+            case ObjectStatement.DropDatabase _ -> "DROP DATABASE";
+            case ObjectStatement.UpdateExtension _ -> "ALTER EXTENSION";
+            case ObjectStatement.CreateExtension _ -> "CREATE EXTENSION";
+            case ObjectStatement.OnRoutines _,
+                    ObjectStatement.OnOperators _,
+                    ObjectStatement.OnSubscription _,
+                    ObjectStatement.InvalidateConstraints _,
+                    ObjectStatement.Tuning _ ->
+                    throw Check.unreachable("its own code gives the tag");
         };
     }
 

@@ -13,16 +13,17 @@ import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.OperatorCommand;
 import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoutineCommand;
+import io.quorate.sql.parse.ast.kind.Persistence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,15 +37,12 @@ public final class OperatorChanges {
                     ErrorCode.INVALID_SCHEMA_NAME);
 
     private final RoutineSession session;
-    private final Function<QualifiedName, String> creationSchema;
     private final UsedObjects used;
     private final CastBuilder casts;
     private final StatementPrivileges privileges;
 
-    /// @param creationSchema gives the schema for a new object of a name
-    public OperatorChanges(RoutineSession session, Function<QualifiedName, String> creationSchema) {
+    public OperatorChanges(RoutineSession session) {
         this.session = session;
-        this.creationSchema = creationSchema;
         used = new UsedObjects(session);
         casts = new CastBuilder(session, used);
         privileges =
@@ -96,7 +94,7 @@ public final class OperatorChanges {
                                 .toList(),
                         0);
         used.schema().refuseOtherDatabase(name.parts());
-        String namespace = creationSchema.apply(name);
+        String namespace = ObjectNames.creationSchema(name, Persistence.PERMANENT, session);
         if (Schema.isTemporary(namespace)) {
             throw DdlErrors.unsupported("a temporary operator", 0);
         }

@@ -11,10 +11,12 @@ import io.quorate.sql.catalog.listing.DefaultNames;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.kind.Persistence;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.TypeCategory;
@@ -25,7 +27,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 
 /// Carries out CREATE TYPE … AS RANGE: stores the range type, its multirange type and their constructors.
 public final class RangeBuilder {
@@ -39,18 +40,12 @@ public final class RangeBuilder {
                     "multirange_type_name");
 
     private final RoutineSession session;
-    private final Function<QualifiedName, String> creationSchema;
     private final UsedObjects used;
     private final QualifiedName name;
     private final DefinitionOptions options;
 
-    /// @param creationSchema gives the schema for a new object of a name
-    public RangeBuilder(
-            ObjectStatement.CreateRange statement,
-            RoutineSession session,
-            Function<QualifiedName, String> creationSchema) {
+    public RangeBuilder(ObjectStatement.CreateRange statement, RoutineSession session) {
         this.session = session;
-        this.creationSchema = creationSchema;
         used = new UsedObjects(session);
         name = statement.name();
         options = new DefinitionOptions(statement.options());
@@ -109,7 +104,7 @@ public final class RangeBuilder {
 
     /// Returns the schema for a new type, after checking that the role may create it there.
     private String freeSchemaFor(QualifiedName type) {
-        String namespace = creationSchema.apply(type);
+        String namespace = ObjectNames.creationSchema(type, Persistence.PERMANENT, session);
         if (Schema.isTemporary(namespace)) {
             throw DdlErrors.unsupported("a temporary range type", 0);
         }

@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.role.Grants;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,14 +36,11 @@ import org.jspecify.annotations.Nullable;
 public final class RoutineChanges {
     private final RoutineSession session;
     private final SchemaTransaction changes;
-    private final Function<QualifiedName, String> creationSchema;
     private final RoutineLookup lookup;
     private final StatementPrivileges privileges;
 
-    /// @param creationSchema gives the schema for a new object of a name
-    public RoutineChanges(RoutineSession session, Function<QualifiedName, String> creationSchema) {
+    public RoutineChanges(RoutineSession session) {
         this.session = session;
-        this.creationSchema = creationSchema;
         changes = session.changes();
         lookup = session.definitions().routines();
         privileges =
@@ -124,7 +121,7 @@ public final class RoutineChanges {
             return Schema.PG_CATALOG;
         }
         privileges.requireCreate(Persistence.PERMANENT, name);
-        return creationSchema.apply(name);
+        return ObjectNames.creationSchema(name, Persistence.PERMANENT, session);
     }
 
     /// Gives a new routine its oid: that of the routine that it replaces, if any.
@@ -230,8 +227,10 @@ public final class RoutineChanges {
                 if (!to.equals(routine.schema())) {
                     rename(
                             routine.withName(
-                                    creationSchema.apply(
-                                            new QualifiedName(List.of(to, routine.name()), 0)),
+                                    ObjectNames.creationSchema(
+                                            new QualifiedName(List.of(to, routine.name()), 0),
+                                            Persistence.PERMANENT,
+                                            session),
                                     routine.name()),
                             session);
                 }
