@@ -7,8 +7,6 @@ import io.quorate.sql.algebra.BoundConversion;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.BoundStatement.BoundQuery;
-import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.TableTree;
@@ -16,12 +14,10 @@ import io.quorate.sql.bind.dml.ChangeBinder;
 import io.quorate.sql.bind.dml.InsertBinder;
 import io.quorate.sql.bind.dml.MergeBinder;
 import io.quorate.sql.bind.dml.VariableAssignments;
-import io.quorate.sql.bind.dml.ViewTargets;
 import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.TableTrees;
-import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.resolve.CursorRows;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
@@ -34,8 +30,6 @@ import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.version.VersionComparisons;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Partitioning.Bound;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.VersionColumn;
@@ -55,7 +49,6 @@ import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -217,31 +210,12 @@ public final class Binder {
         return new DefinitionBinder(functions, context);
     }
 
-    /// Which columns of a view take changes; null where it takes none at all.
-    ///
-    /// @param reason is told why it takes none
-    public @Nullable List<Boolean> updatable(
-            ViewDescriptor view, BindContext context, Consumer<String> reason) {
-        ViewTargets.Found found = new ViewTargets(binding(context)).find(view, 0);
-        Target target = found.target();
-        if (target == null) {
-            reason.accept(found.reason());
-            return null;
-        }
-        return target.assignable();
-    }
-
     /// Whether its WITH holds a statement that changes rows.
     public static boolean changesData(Query query) {
         With with = query.with();
         return with != null
                 && with.tables().stream()
                         .anyMatch(table -> table.statement() instanceof DataStatement);
-    }
-
-    /// The default of a column; NULL where it has none.
-    public Expr defaultOf(ColumnDescriptor column, BindContext context) {
-        return new TableExpressions(binding(context)).defaultOf(column);
     }
 
     /// The computed columns of a table, over its row.
@@ -264,58 +238,6 @@ public final class Binder {
     /// Binds a conversion that copies the rows of a table and checks all their validated constraints.
     public BoundConversion revalidation(TableDescriptor table, BindContext context) {
         return new ConversionBinder(binding(context)).revalidation(table);
-    }
-
-    /// Throws 42804 where the default of a column has no way into its new type.
-    public void checkDefault(ColumnDescriptor old, ColumnDescriptor column, BindContext context) {
-        new ConversionBinder(binding(context)).checkDefault(old, column);
-    }
-
-    /// An expression that an index is to hold, or the condition of a partial one, over the table's row.
-    /// 42P17 where it may change without the row.
-    public Expr bindOfIndex(
-            Expression expression,
-            boolean isPredicate,
-            TableDescriptor table,
-            BindContext context) {
-        Binding binding = binding(context);
-        Expr bound =
-                binding.asNewDefinition(() ->
-                        new TableExpressions(binding).ofIndex(expression, isPredicate, table));
-        if (!Exprs.isImmutable(bound)) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_OBJECT_DEFINITION,
-                    "functions in index "
-                            + (isPredicate ? "predicate" : "expression")
-                            + " must be marked IMMUTABLE");
-        }
-        return bound;
-    }
-
-    /// Throws what the expression of a generated column is refused with.
-    public void checkGenerated(
-            ColumnDescriptor column, TableDescriptor table, BindContext context) {
-        Expression expression = Parser.parseExpression(String.valueOf(column.defaultSql()));
-        Binding binding = binding(context);
-        Expr bound =
-                binding.asNewDefinition(
-                        () -> new TableExpressions(binding).generated(expression, column, table));
-        for (int i = 0; i < table.columns().size(); i++) {
-            ColumnDescriptor other = table.columns().get(i);
-            if (other.isGenerated() && Exprs.slots(bound).get(i)) {
-                throw new QuorateException(
-                                ErrorCode.INVALID_OBJECT_DEFINITION,
-                                "cannot use generated column \""
-                                        + other.name()
-                                        + "\" in column generation expression")
-                        .withDetail(
-                                "A generated column cannot reference another generated column.");
-            }
-        }
-        if (!Exprs.isImmutable(bound)) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
-        }
     }
 
     private Binding binding(BindContext context) {

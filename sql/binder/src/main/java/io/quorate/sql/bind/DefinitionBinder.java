@@ -56,6 +56,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -304,6 +305,72 @@ public final class DefinitionBinder {
         Resolution resolution = new Resolution();
         return new ImplicitCasts(
                 stored, resolve(stored, table, resolution), resolution, table, this::declaredTypes);
+    }
+
+    /// Which columns of a view take changes; null where it takes none at all.
+    ///
+    /// @param reason is told why it takes none
+    public @Nullable List<Boolean> updatable(ViewDescriptor view, Consumer<String> reason) {
+        ViewTargets.Found found = new ViewTargets(binding(null)).find(view, 0);
+        Target target = found.target();
+        if (target == null) {
+            reason.accept(found.reason());
+            return null;
+        }
+        return target.assignable();
+    }
+
+    /// Whether a column's default may give each row another value.
+    public boolean isVolatile(ColumnDescriptor column) {
+        return Exprs.isVolatile(new TableExpressions(binding(null)).defaultOf(column));
+    }
+
+    /// Throws 42804 where the default of a column has no way into its new type.
+    public void checkDefault(ColumnDescriptor old, ColumnDescriptor column) {
+        new ConversionBinder(binding(null)).checkDefault(old, column);
+    }
+
+    /// Returns the type of an expression that an index is to hold, or of a partial index's condition.
+    /// Throws 42P17 if it may change without the row.
+    public SqlType typeOfIndexed(
+            Expression expression, boolean isPredicate, TableDescriptor table) {
+        Binding binding = binding(null);
+        Expr bound =
+                binding.asNewDefinition(() ->
+                        new TableExpressions(binding).ofIndex(expression, isPredicate, table));
+        if (!Exprs.isImmutable(bound)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    "functions in index "
+                            + (isPredicate ? "predicate" : "expression")
+                            + " must be marked IMMUTABLE");
+        }
+        return bound.type();
+    }
+
+    /// Throws what the expression of a generated column is refused with.
+    public void checkGenerated(ColumnDescriptor column, TableDescriptor table) {
+        Expression expression = Parser.parseExpression(String.valueOf(column.defaultSql()));
+        Binding binding = binding(null);
+        Expr bound =
+                binding.asNewDefinition(
+                        () -> new TableExpressions(binding).generated(expression, column, table));
+        for (int i = 0; i < table.columns().size(); i++) {
+            ColumnDescriptor other = table.columns().get(i);
+            if (other.isGenerated() && Exprs.slots(bound).get(i)) {
+                throw new QuorateException(
+                                ErrorCode.INVALID_OBJECT_DEFINITION,
+                                "cannot use generated column \""
+                                        + other.name()
+                                        + "\" in column generation expression")
+                        .withDetail(
+                                "A generated column cannot reference another generated column.");
+            }
+        }
+        if (!Exprs.isImmutable(bound)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
+        }
     }
 
     private List<SqlType> declaredTypes(Callee callee) {

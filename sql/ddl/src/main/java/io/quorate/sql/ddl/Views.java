@@ -132,7 +132,7 @@ final class Views {
 
     /// Records which of the view's columns can be changed through it.
     private static ViewDescriptor withUpdatable(ViewDescriptor view, DdlSession session) {
-        List<Boolean> updatable = session.updatable(view, _ -> {});
+        List<Boolean> updatable = session.definitions().updatable(view, _ -> {});
         if (updatable == null) {
             return view;
         }

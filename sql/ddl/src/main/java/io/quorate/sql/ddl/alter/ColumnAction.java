@@ -18,7 +18,7 @@ import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.hierarchy.ParentRules;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession.Author;
+import io.quorate.sql.ddl.schema.StoredCodeSession.Author;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.ddl.table.DeclaredNotNulls;
@@ -173,7 +173,9 @@ sealed interface ColumnAction extends TableAction {
             if (first == null) {
                 return TableWork.store(after);
             }
-            if (column.isGenerated() || column.domain() != 0 || run.session.isVolatile(column)) {
+            if (column.isGenerated()
+                    || column.domain() != 0
+                    || run.session.definitions().isVolatile(column)) {
                 return List.of(new TableWork.Rewrite(before, after, Map.of()));
             }
             Object value =

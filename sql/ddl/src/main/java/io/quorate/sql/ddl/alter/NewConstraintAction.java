@@ -18,7 +18,7 @@ import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.hierarchy.InheritedParts;
 import io.quorate.sql.ddl.hierarchy.ParentRules;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession.Author;
+import io.quorate.sql.ddl.schema.StoredCodeSession.Author;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.DeclaredNotNulls;

@@ -154,7 +154,7 @@ public final class WrittenParameters {
         }
         List<String> reasons = new ArrayList<>();
         if (changed.checkOption() != ViewDescriptor.CheckOption.NONE
-                && session.updatable(changed, reasons::add) == null) {
+                && session.definitions().updatable(changed, reasons::add) == null) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "WITH CHECK OPTION is supported only on automatically updatable views")

@@ -61,7 +61,9 @@ public final class CompositeBounds {
     /// Returns the new type of a partition key, or null if it does not contain the changed type.
     private static @Nullable SqlType keyType(
             String key, TableDescriptor table, SqlType changed, DdlSession session) {
-        SqlType type = session.typeOfIndexed(session.definitions().parseStored(key), false, table);
+        SqlType type =
+                session.definitions()
+                        .typeOfIndexed(session.definitions().parseStored(key), false, table);
         return EmbeddedTypes.substituted(type, changed, SqlType.RECORD).equals(type)
                 ? null
                 : EmbeddedTypes.substituted(type, changed, changed);

@@ -37,7 +37,7 @@ public final class StoredExpressions {
             return column;
         }
         if (column.isGenerated()) {
-            session.checkGenerated(column, table);
+            session.definitions().checkGenerated(column, table);
         }
         return withExpression(column, Parser.parseExpression(sql), table, session);
     }

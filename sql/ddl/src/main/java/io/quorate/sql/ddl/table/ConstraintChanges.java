@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.DdlSession.Author;
+import io.quorate.sql.ddl.schema.StoredCodeSession.Author;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Query;

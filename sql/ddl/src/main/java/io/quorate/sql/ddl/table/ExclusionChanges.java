@@ -137,11 +137,12 @@ public final class ExclusionChanges {
         boolean isEnforced = symbol.equals("=") || (symbol.equals("&&") && isGist && isRange(type));
         if (!isEnforced || !operator.schema().isEmpty()) {
             // Throws if there is no such operator.
-            session.typeOfIndexed(
-                    new Expression.BinaryOperator(
-                            operator, element.expression(), element.expression(), 0),
-                    false,
-                    table);
+            session.definitions()
+                    .typeOfIndexed(
+                            new Expression.BinaryOperator(
+                                    operator, element.expression(), element.expression(), 0),
+                            false,
+                            table);
         }
         if (!isEnforced) {
             throw isGist && symbol.equals(isRange(type) ? "-|-" : "<>")

@@ -30,7 +30,7 @@ final class GistElements {
             ColumnDescriptor column = IndexChanges.columnOf(table, reference.last());
             return column.type();
         }
-        return session.typeOfIndexed(element.expression(), false, table);
+        return session.definitions().typeOfIndexed(element.expression(), false, table);
     }
 
     /// Checks an element by the rules of GiST, and returns it for a btree.

@@ -88,7 +88,7 @@ public final class IndexChanges {
             if (isColumn(indexed)) {
                 ids.add(columnOf(table, indexed).id());
             } else {
-                SqlType type = session.typeOfIndexed(indexed, false, table);
+                SqlType type = session.definitions().typeOfIndexed(indexed, false, table);
                 hidden.add(
                         hidden(
                                 table,
@@ -102,7 +102,7 @@ public final class IndexChanges {
         Expression where = statement.where();
         int predicateId = 0;
         if (where != null) {
-            SqlType type = session.typeOfIndexed(where, true, table);
+            SqlType type = session.definitions().typeOfIndexed(where, true, table);
             hidden.add(
                     hidden(
                             table,

@@ -55,7 +55,9 @@ public final class PartitionBounds {
         this.parts = parts;
         this.session = session;
         for (String key : parts.keys()) {
-            types.add(session.typeOfIndexed(session.definitions().parseStored(key), false, table));
+            types.add(
+                    session.definitions()
+                            .typeOfIndexed(session.definitions().parseStored(key), false, table));
             locales.add(localeOf(key, table, session));
         }
     }
@@ -82,7 +84,7 @@ public final class PartitionBounds {
         List<String> keys = new ArrayList<>();
         for (IndexElement element : by.elements()) {
             keys.add(key(element, table, session));
-            SqlType type = session.typeOfIndexed(element.expression(), false, table);
+            SqlType type = session.definitions().typeOfIndexed(element.expression(), false, table);
             if (type.isArray()
                     && strategy != Strategy.HASH
                     && Collation.localeOf(
@@ -139,7 +141,7 @@ public final class PartitionBounds {
         if (Trees.columnNames(element.expression()).isEmpty()) {
             throw invalid("cannot use constant expression as partition key");
         }
-        SqlType type = session.typeOfIndexed(element.expression(), false, table);
+        SqlType type = session.definitions().typeOfIndexed(element.expression(), false, table);
         if (!Datums.isComparable(type)) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT,

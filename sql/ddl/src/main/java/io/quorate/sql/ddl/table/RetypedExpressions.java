@@ -64,7 +64,7 @@ final class RetypedExpressions {
     }
 
     private String bindKey(Expression tree) {
-        session.typeOfIndexed(tree, false, after);
+        session.definitions().typeOfIndexed(tree, false, after);
         return binder.key(tree, false, after);
     }
 

@@ -4,7 +4,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
-import io.quorate.sql.ddl.schema.DdlSession.Author;
+import io.quorate.sql.ddl.schema.StoredCodeSession.Author;
 import io.quorate.sql.parse.ast.Expression;
 import java.util.List;
 import java.util.Map;

@@ -22,8 +22,8 @@ import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.DdlSession.Author;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.StoredCodeSession.Author;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.AlterAction.AlterType;
 import io.quorate.sql.parse.ast.Expression;
@@ -110,7 +110,7 @@ public final class TypeChanges {
         for (AlterType action : actions) {
             ColumnDescriptor old = columnOf(before, action);
             if (old.defaultSql() != null && !old.isGenerated() && old.identity() == Identity.NONE) {
-                session.checkDefault(old, columnOf(after, action));
+                session.definitions().checkDefault(old, columnOf(after, action));
             }
         }
         if (isAlone) {
@@ -273,7 +273,9 @@ public final class TypeChanges {
             boolean isPredicate =
                     table.secondary().stream().anyMatch(each -> each.predicateId() == column.id());
             Expression indexed = session.definitions().parseStored(sql);
-            columns.add(column.withType(session.typeOfIndexed(indexed, isPredicate, table)));
+            columns.add(
+                    column.withType(
+                            session.definitions().typeOfIndexed(indexed, isPredicate, table)));
         }
         TableDescriptor typed = table.withColumns(columns, table.nextColumnId());
         for (IndexDescriptor index : typed.indexes()) {

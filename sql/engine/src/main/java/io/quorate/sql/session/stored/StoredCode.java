@@ -8,7 +8,7 @@ import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.schema.DdlSession.Author;
+import io.quorate.sql.ddl.schema.StoredCodeSession.Author;
 import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.constraint.DeferredChecks;

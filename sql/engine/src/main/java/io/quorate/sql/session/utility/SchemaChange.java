@@ -6,7 +6,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.activity.IndexProgress;
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.bind.Binder;
@@ -20,8 +19,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.statistics.UsageTally;
@@ -422,34 +419,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     // Definitions.
 
-    private BindContext bindContext() {
-        return new BindContext(changes().known(), searchPath(), session.format(), principal());
-    }
-
-    @Override
-    public void checkGenerated(ColumnDescriptor column, TableDescriptor table) {
-        tools.binder().checkGenerated(column, table, bindContext());
-    }
-
-    @Override
-    public SqlType typeOfIndexed(
-            Expression expression, boolean isPredicate, TableDescriptor table) {
-        return tools.binder().bindOfIndex(expression, isPredicate, table, bindContext()).type();
-    }
-
     @Override
     public Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table) {
         return storedCode.hiddenColumns(table, changes().known(), () -> context(changes().known()));
-    }
-
-    @Override
-    public boolean isVolatile(ColumnDescriptor column) {
-        return Exprs.isVolatile(tools.binder().defaultOf(column, bindContext()));
-    }
-
-    @Override
-    public void checkDefault(ColumnDescriptor old, ColumnDescriptor column) {
-        tools.binder().checkDefault(old, column, bindContext());
     }
 
     @Override
@@ -501,11 +473,6 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         return tools.binder()
                 .definitions(new BindContext(schema, searchPath, format))
                 .forClusterVersion(clusterVersion());
-    }
-
-    @Override
-    public @Nullable List<Boolean> updatable(ViewDescriptor view, Consumer<String> reason) {
-        return tools.binder().updatable(view, bindContext(), reason);
     }
 
     // The rest of the session.
