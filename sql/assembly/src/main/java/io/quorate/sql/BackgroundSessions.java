@@ -1,45 +1,35 @@
 package io.quorate.sql;
 
-import io.quorate.region.api.RegionClient;
-import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.backup.SchemaSessions;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.RoleDescriptor;
-import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.legacy.UpgradeSessions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.JobSession;
+import io.quorate.sql.ddl.recompute.YieldingSessions;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.session.SqlSession;
-import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.type.datetime.DateTimes;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /// Runs the schema changes of restores, upgrades and resumed index builds, in sessions without a client.
 ///
 /// @param everywhere the sessions of all nodes
 record BackgroundSessions(
-        SchemaManager schemas,
-        RegionClient regions,
-        ClusterSessions everywhere,
-        SessionFactory sessions)
-        implements SchemaSessions, UpgradeSessions.Engine {
+        SchemaManager schemas, ClusterSessions everywhere, SessionFactory sessions)
+        implements SchemaSessions, YieldingSessions.Engine {
     /// For a session without a client, whatever the defaults of its role and database.
     private static final Map<String, String> NO_TIMEOUT = Map.of("lock_timeout", "0");
 
     /// For the schema change of a restore. Writers queue behind its locks, so it gives up soon and is tried again.
-    private static final Map<String, String> RESTORING =
+    static final Map<String, String> RESTORING =
             Map.of(
                     "lock_timeout", "10s",
                     "client_min_messages", "notice",
@@ -77,12 +67,6 @@ record BackgroundSessions(
     }
 
     @Override
-    public @Nullable Long bytesOf(TableDescriptor table, Schema schema) {
-        Principal reader = Principal.of(schema, RoleDirectory.superuser(schema).oid());
-        return new RelationSizes(regions, schema, reader).ofTable(table, true, true);
-    }
-
-    @Override
     public void changeSchema(
             RoleDescriptor role,
             long database,
@@ -113,12 +97,7 @@ record BackgroundSessions(
     }
 
     private SqlSession openForUpgrade(RoleDescriptor role, long database, String lockTimeout) {
-        Map<String, String> settings = new TreeMap<>(RESTORING);
-        settings.put("lock_timeout", lockTimeout);
-        settings.put("statement_timeout", "0");
-        SqlSession session = sessions.openUnlisted(role, database, settings);
-        session.yieldInDeadlocks();
-        session.exemptFromStandby();
-        return session;
+        sessions.awaitUpgrade(database);
+        return sessions.openYielding(role, database, lockTimeout);
     }
 }

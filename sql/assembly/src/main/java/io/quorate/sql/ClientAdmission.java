@@ -2,6 +2,7 @@ package io.quorate.sql;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.api.BackupWire;
@@ -12,8 +13,10 @@ import io.quorate.sql.backup.Backups;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.upgrade.CatalogUpgrade;
 import io.quorate.sql.session.service.LoginPolicy;
 import io.quorate.sql.session.service.Logins;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
@@ -29,6 +32,15 @@ record ClientAdmission(
         ConnectionSlots slots,
         SessionFactory sessions) {
     Session open(String user, String database, Map<String, String> settings, Client client) {
+        return open(user, database, settings, client, true);
+    }
+
+    private Session open(
+            String user,
+            String database,
+            Map<String, String> settings,
+            Client client,
+            boolean awaitsUpgrade) {
         RoleDescriptor role = logins.loginRole(user);
         if (settings.containsKey(BackupWire.SETTING)) {
             return openForBackup(role);
@@ -37,8 +49,15 @@ record ClientAdmission(
         DatabaseDescriptor target = findDatabase(database);
         logins.admit(role, target, everywhere);
         requireRoom(target, user);
-        sessions.upgradeCatalog();
-        return sessions.open(role, target.oid(), settings, client);
+        Map<String, String> others = new LinkedHashMap<>(settings);
+        if ("on".equals(others.remove(CatalogUpgrade.SKIP_SETTING))) {
+            if (!Principal.of(schemas.catalog().schema(target.oid()), role.oid()).isSuperuser()) {
+                throw Principal.refusal("must be superuser to set " + CatalogUpgrade.SKIP_SETTING);
+            }
+        } else if (awaitsUpgrade) {
+            sessions.awaitUpgrade(target.oid());
+        }
+        return sessions.open(role, target.oid(), others, client);
     }
 
     Session openForMonitoring(
@@ -46,7 +65,7 @@ record ClientAdmission(
         RoleDescriptor role = logins.loginRole(user);
         return role.oid() == RoleDirectory.SUPERUSER && Backups.isClosed(schemas.catalog())
                 ? sessions.open(role, DatabaseDescriptor.FIRST_OID, settings, client)
-                : open(user, database, settings, client);
+                : open(user, database, settings, client, false);
     }
 
     private Session openForBackup(RoleDescriptor user) {

@@ -24,12 +24,9 @@ import io.quorate.sql.backup.Backups;
 import io.quorate.sql.backup.HistoryRetention;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.ddl.legacy.BackgroundUpgrade;
-import io.quorate.sql.ddl.legacy.ComputedDataUpgrade;
-import io.quorate.sql.ddl.legacy.UpgradeSessions;
-import io.quorate.sql.ddl.legacy.ViewDomainsUpgrade;
-import io.quorate.sql.ddl.legacy.ZoneLevelsUpgrade;
 import io.quorate.sql.ddl.online.JobResumer;
+import io.quorate.sql.ddl.recompute.ComputedDataJobs;
+import io.quorate.sql.ddl.recompute.YieldingSessions;
 import io.quorate.sql.ddl.region.PlacementCache;
 import io.quorate.sql.ddl.region.TableBoundaries;
 import io.quorate.sql.ddl.region.TableGroups;
@@ -38,6 +35,9 @@ import io.quorate.sql.ddl.schema.ReferenceCatalog;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.ddl.upgrade.CatalogUpgrade;
+import io.quorate.sql.ddl.upgrade.ViewDomainsUpgrade;
+import io.quorate.sql.ddl.upgrade.ZoneLevelsUpgrade;
 import io.quorate.sql.ddl.vector.VectorBackpressure;
 import io.quorate.sql.ddl.vector.VectorIndexJobs;
 import io.quorate.sql.exec.RowClosures;
@@ -64,7 +64,6 @@ import io.quorate.sql.session.Delegates;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.session.audit.LoginAudit;
 import io.quorate.sql.session.cron.CronScheduler;
-import io.quorate.sql.session.service.CatalogUpgrade;
 import io.quorate.sql.session.service.LoginPolicy;
 import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
@@ -83,6 +82,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -254,9 +254,8 @@ public final class QuorateSql
                         delegates.gateway(),
                         registry,
                         slots,
-                        new CatalogUpgrade(),
-                        logins);
-        background = new BackgroundSessions(schemas, regions, everywhere, sessions);
+                        new CatalogUpgrade(schemas));
+        background = new BackgroundSessions(schemas, everywhere, sessions);
         backups = factory.backups(schemas, everywhere, jobs(), background);
         admission =
                 new ClientAdmission(
@@ -304,9 +303,12 @@ public final class QuorateSql
         return schemas.leases().current();
     }
 
-    /// Describes the stored data that an upgrade cannot mend, each case with its remedy.
+    /// Describes the databases that await their upgrade, and the stored data that it cannot mend.
     public List<String> upgradeProblems() {
-        return ComputedDataUpgrade.problemsIn(currentCatalog());
+        return Stream.concat(
+                        sessions.upgrade().problems().stream(),
+                        ComputedDataJobs.problemsIn(currentCatalog()).stream())
+                .toList();
     }
 
     UtilityServices utilities() {
@@ -487,9 +489,8 @@ public final class QuorateSql
         VectorBackpressure backpressure = services.execution().backpressure();
         components.start(backpressure::start, backpressure::stop);
         components.start(delegates::start, delegates::close);
-        UpgradeSessions upgrading = new UpgradeSessions(env, locks, jobs(), background);
-        jobs().schedule(new BackgroundUpgrade(schemas, statistics, upgrading));
-        jobs().schedule(new ComputedDataUpgrade(schemas, upgrading));
+        YieldingSessions upgrading = new YieldingSessions(env, locks, jobs(), background);
+        jobs().schedule(new ComputedDataJobs(schemas, upgrading));
         jobs().schedule(new ZoneLevelsUpgrade(schemas, meta));
         jobs().schedule(
                         new ViewDomainsUpgrade(
@@ -533,7 +534,7 @@ public final class QuorateSql
     public void prepareLogins() {
         schemas.refresh();
         logins.storeInitialPassword();
-        sessions.upgradeCatalog();
+        sessions.startUpgrades();
         env.tasks().startLoop("load-optimizer", services.planning().planner()::load);
     }
 
@@ -552,7 +553,8 @@ public final class QuorateSql
         return admission.open(user, database, settings, client);
     }
 
-    /// As [#open], but also admits the first superuser while a restore keeps SQL clients out. The session must be short and write nothing.
+    /// As [#open], but also admits the first superuser while a restore keeps SQL clients out, and
+    /// does not wait for the upgrade of the database. The session must be short and write nothing.
     public Session openForMonitoring(
             String user, String database, Map<String, String> settings, Client client) {
         return admission.openForMonitoring(user, database, settings, client);

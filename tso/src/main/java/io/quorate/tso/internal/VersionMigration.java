@@ -9,7 +9,6 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.Migration;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import java.util.ArrayList;
@@ -97,11 +96,7 @@ public final class VersionMigration {
                     TARGET);
         }
         directory.leaveRetiredVersion();
-        log.warn(
-                "migration done, there is no way back step={} from={} to={}",
-                Migration.CLUSTER_VERSION,
-                map.version(),
-                TARGET);
+        log.warn("migration done, there is no way back from={} to={}", map.version(), TARGET);
     }
 
     private void consent() {

@@ -33,7 +33,7 @@ public final class OldData {
     private static final HexFormat HEX = HexFormat.of();
 
     /// More than any script has used.
-    private static final int IDS = 10_000;
+    private static final int IDS = 20_000;
 
     private OldData() {}
 
@@ -104,7 +104,7 @@ public final class OldData {
                         Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0));
     }
 
-    private static String resource(String file) {
+    static String resource(String file) {
         try (InputStream in = OldData.class.getResourceAsStream("/old-data/" + file)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -10,49 +10,31 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The partitions of cluster version 2, which share the storage of their table, work and are converted whole.
+/// The partitions of cluster version 2, which share the storage of their table, are converted whole.
+///
+/// `old-data/NAME.out` has the answers of a build that read those partitions without converting them.
 final class SharedPartitionsTest {
     private static final String TABLES =
-            "SELECT oid::regclass FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v') ORDER BY oid";
+            "SELECT oid::regclass::text FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v') ORDER BY 1";
 
     private static final List<String> CATALOG =
             List.of(
-                    "SELECT oid, relname, relkind, relowner, relacl, pg_get_expr(relpartbound, oid), pg_get_partkeydef(oid), pg_get_viewdef(oid) FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v') ORDER BY oid",
+                    "SELECT oid::regclass::text, relkind, relowner::regrole, relacl, pg_get_expr(relpartbound, oid), pg_get_partkeydef(oid), pg_get_viewdef(oid) FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v') ORDER BY 1",
                     "SELECT inhrelid::regclass::text, inhparent::regclass FROM pg_inherits ORDER BY 1",
                     "SELECT pg_get_indexdef(indexrelid), indisvalid FROM pg_index ORDER BY 1",
-                    "SELECT conrelid, conname, conislocal, pg_get_constraintdef(oid) FROM pg_constraint ORDER BY 1, 2",
+                    "SELECT conrelid::regclass::text, conname, conislocal, pg_get_constraintdef(oid) FROM pg_constraint ORDER BY 1, 2",
                     "SELECT table_name, column_name, data_type, is_nullable, column_default FROM information_schema.columns WHERE table_schema = 'public' ORDER BY 1, ordinal_position",
                     "SELECT objoid::regclass::text, objsubid, description FROM pg_description WHERE objoid >= 16384 AND classoid = 'pg_class'::regclass ORDER BY 1, 2");
 
-    private final LoneNode node = new LoneNode();
-
-    private void load(String name) {
-        OldData.load(name, node.store(), node);
-        // This keeps the conversion in the background from starting.
-        node.setClusterVersion(3);
-    }
-
-    private Session open() {
-        return node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
-    }
-
     @ParameterizedTest
-    @ValueSource(strings = {"partitions", "attach-detach", "partition-indexes", "only"})
+    @ValueSource(strings = {"partitions", "attach-detach", "partition-indexes", "only", "tree"})
     void tablesSurviveTheUpgrade(String name) {
-        load(name);
-        List<String> before;
-        try (Session session = open()) {
-            before = everything(session);
-            assertThat(Statements.answer(session, "ADMIN UPGRADE PARTITIONS"))
-                    .hasSizeGreaterThan(1)
-                    .last()
-                    .asString()
-                    .startsWith("ADMIN");
-            assertThat(Statements.answer(session, "ADMIN UPGRADE PARTITIONS"))
-                    .containsExactly("ADMIN UPGRADE PARTITIONS");
-        }
-        try (Session session = open()) {
-            assertThat(everything(session)).isEqualTo(before);
+        LoneNode node = new LoneNode();
+        OldData.load(name, node.store(), node);
+        try (Session session =
+                node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
+            assertThat(String.join("\n", everything(session)) + "\n")
+                    .isEqualTo(OldData.resource(name + ".out"));
         }
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The `BEGIN ATOMIC` bodies of cluster version 3 keep their meaning through schema changes.
+/// The `BEGIN ATOMIC` bodies of cluster version 3 are bound before their database opens.
 class TextBodiesTest {
     private final LoneNode node = new LoneNode();
     private QuorateSql engine;
@@ -48,11 +48,9 @@ class TextBodiesTest {
                     updated | TABLE u RENAME n TO m
                     upserted | TABLE t RENAME TO v
                     """)
-    void aChangeOfMeaningBindsTheBody(String function, String change) {
-        assertThat(isBound(function)).isFalse();
-
-        run("ALTER " + change);
+    void aBodyKeepsItsMeaning(String function, String change) {
         assertThat(isBound(function)).isTrue();
+        run("ALTER " + change);
         assertThat(run("BEGIN; SELECT " + function + "(2) AS f; ROLLBACK"))
                 .containsExactly("BEGIN", "f", "2", "ROLLBACK");
 
@@ -63,18 +61,16 @@ class TextBodiesTest {
     }
 
     @Test
-    void aStarFollowsTheReturnedRowTypeInBothForms() {
+    void aStarFollowsTheReturnedRowType() {
         run("ALTER TABLE t ADD a int DEFAULT 5");
-        assertThat(isBound("all_of")).isFalse();
         run("ALTER TABLE t RENAME TO v; ALTER TABLE v ADD b int DEFAULT 6");
-        assertThat(isBound("all_of")).isTrue();
         assertThat(run("SELECT * FROM all_of() WHERE id = 1")).endsWith("1|draft|5|6");
     }
 
     @Test
-    void theSettingsOfAMigrationDoNotFixTheDatesOfABody() {
-        run("SET DateStyle = DMY; ALTER TABLE u RENAME TO v; RESET DateStyle");
+    void datesGoOnFollowingTheSettingsOfTheCaller() {
         assertThat(run("SELECT dated()")).endsWith("2021-03-04");
+        assertThat(run("SET DateStyle = DMY; SELECT dated()")).endsWith("2021-04-03");
     }
 
     private boolean isBound(String name) {

@@ -138,8 +138,6 @@ public sealed interface BoundStatement {
             VIEW,
             /// The row was to go into a partition.
             PARTITION,
-            /// Some partition must take the row.
-            ROUTE,
             /// Row-level security, of inserted rows. It must be true.
             INSERT_POLICY,
             /// The same of updated rows.

@@ -29,7 +29,6 @@ import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Normalizer;
 import io.quorate.sql.stored.Normalizer.RereadTimes;
 import io.quorate.sql.stored.Resolution;
-import io.quorate.sql.stored.TextBodies;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -66,22 +65,10 @@ public final class BodyBinder {
     /// The bound form of a text body. Its dates and times go on following the caller's settings, since those of its
     /// creator are not known.
     public Standard upgraded(Standard text) {
-        return bound(text.isReturn(), parsed(text), RereadTimes.ALL);
-    }
-
-    /// Whether a text body still names what it was defined with. Throws if it does not bind.
-    public boolean keepsUses(Standard text) {
-        return text(text.isReturn(), parsed(text)).uses().containsAll(text.uses());
-    }
-
-    /// Whether the names of a text body mean what they did in an earlier schema. Throws if it does not bind in both.
-    public boolean resolvesAs(BodyBinder before, Standard text) {
-        return parsed(text).stream()
-                .allMatch(tree ->
-                        TextBodies.resolvesAlike(
-                                tree,
-                                before.resolve(tree, null).resolution(),
-                                resolve(tree, null).resolution()));
+        return bound(
+                text.isReturn(),
+                text.texts().stream().map(SqlBodies::parseStored).toList(),
+                RereadTimes.ALL);
     }
 
     /// Whether the last statement gives the routine's result. Throws if a statement does not bind.
@@ -89,9 +76,7 @@ public final class BodyBinder {
         List<OutputColumn> columns = null;
         for (StoredQuery stored : body.statements()) {
             BoundStatement bound =
-                    resolve(TextBodies.parse(stored.sql()), body.isBound() ? stored : null)
-                            .bound()
-                            .statement();
+                    resolve(SqlBodies.parseStored(stored.sql()), stored).bound().statement();
             columns = bound.returnsRows() ? bound.columns() : null;
         }
         return SqlBodies.fitsResult(typed(), columns);
@@ -109,7 +94,8 @@ public final class BodyBinder {
                         deparser(resolve(tree, stored).resolution())
                                 .statement(tree, stored.sources(), routine));
             } else {
-                shown.add(TextBodies.deparse(stored.sql(), deparser(new Resolution())));
+                shown.add(
+                        deparser(new Resolution()).statement(Parser.parseStatement(stored.sql())));
             }
         }
         return shown;
@@ -129,28 +115,6 @@ public final class BodyBinder {
             targets.addAll(resolution.keys());
         }
         return new Standard(isReturn, true, stored, uses(targets));
-    }
-
-    private Standard text(boolean isReturn, List<Statement> statements) {
-        List<StoredQuery> stored = new ArrayList<>();
-        Set<Use> targets = new LinkedHashSet<>();
-        for (Statement tree : statements) {
-            Resolved resolved = resolve(tree, null);
-            Resolution resolution = resolved.resolution();
-            DefinitionVersions.check(tree, resolution, context.schema().catalog(), clusterVersion);
-            TextBodies.Stored text =
-                    TextBodies.write(tree, resolution, context.schema(), context.searchPath());
-            stored.add(new StoredQuery(text.text(), List.of(), List.of()));
-            targets.addAll(Uses.of(stored.getLast(), context.schema()));
-            for (long relation : text.relations()) {
-                targets.add(new Use(relation, 0));
-                resolved.bound()
-                        .privileges()
-                        .columnsOf(relation)
-                        .forEach(column -> targets.add(new Use(relation, column)));
-            }
-        }
-        return new Standard(isReturn, false, stored, uses(targets));
     }
 
     private List<Use> uses(Set<Use> targets) {
@@ -204,9 +168,5 @@ public final class BodyBinder {
 
     private Deparser deparser(Resolution resolution) {
         return new Deparser(context.schema(), context.searchPath(), context.format(), resolution);
-    }
-
-    private static List<Statement> parsed(Standard body) {
-        return body.texts().stream().map(TextBodies::parse).toList();
     }
 }

@@ -5,8 +5,11 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.source.ParsedStatement;
-import io.quorate.sql.stored.TextBodies;
+import io.quorate.sql.stored.BuiltInNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +28,17 @@ public final class SqlBodies {
     public static List<ParsedStatement> parse(RoutineDescriptor routine) {
         return routine.body() instanceof RoutineDescriptor.Standard standard
                 ? standard.texts().stream()
-                        .map(text ->
-                                new ParsedStatement(TextBodies.parse(text), text, 0, text.length()))
+                        .map(text -> new ParsedStatement(parseStored(text), text, 0, text.length()))
                         .toList()
                 : Parser.parseScript(((RoutineDescriptor.Source) routine.body()).text());
+    }
+
+    /// Parses a statement of an unquoted body. Users' types are oids there, so a plain name means a
+    /// built-in type.
+    public static Statement parseStored(String text) {
+        return Trees.rewrite(
+                Parser.parseStatement(text),
+                node -> node instanceof TypeName type ? BuiltInNames.qualified(type) : node);
     }
 
     /// Whether the columns of a last statement can become the routine's result.

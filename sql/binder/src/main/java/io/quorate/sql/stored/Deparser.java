@@ -90,12 +90,23 @@ public final class Deparser {
                         new ColumnAliases(statement, sources, resolution, schema),
                         statement,
                         routine);
-        return (Statement) TextBodies.unqualified(visit(statement), this);
+        return statement(statement);
     }
 
-    /// Whether a user's routine on the search path has this name.
-    boolean findsRoutine(String name) {
-        return !schema.findRoutines(null, name, searchPath).isEmpty();
+    /// Deparses a statement that has no range table.
+    public Statement statement(Statement statement) {
+        return (Statement) unqualified(visit(statement));
+    }
+
+    /// Removes the `pg_catalog` before a built-in function, unless a user's routine has its name too.
+    private Node unqualified(Node node) {
+        Node shown = Trees.mapChildren(node, this::unqualified);
+        return shown instanceof Expression.FunctionCall call
+                        && call.syntax() == Expression.FunctionCall.Syntax.CALL
+                        && call.name().qualifier().equals(List.of(Schema.PG_CATALOG))
+                        && schema.findRoutines(null, call.name().last(), searchPath).isEmpty()
+                ? BoundSqlWriter.renamed(call, new QualifiedName(List.of(call.name().last()), 0))
+                : shown;
     }
 
     /// An element of an index as error messages show it.

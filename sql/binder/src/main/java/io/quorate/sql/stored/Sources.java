@@ -19,10 +19,8 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
@@ -85,31 +83,6 @@ public final class Sources {
     public static int[] positions(Source source, SqlType type) {
         List<Integer> ids = type.fields().stream().map(SqlType.Field::number).toList();
         return positions(source, column -> ids.indexOf(column.id()));
-    }
-
-    /// The query with `to` in the place of `from`; their current columns are matched by name.
-    public static StoredQuery redirected(StoredQuery query, Relation from, Relation to) {
-        Map<String, Integer> byName = new HashMap<>();
-        columns(to, _ -> false).forEach(column -> byName.put(column.name(), column.id()));
-        Map<Integer, Integer> ids = new HashMap<>();
-        columns(from, _ -> false)
-                .forEach(column -> ids.put(column.id(), byName.getOrDefault(column.name(), 0)));
-        List<Source> sources = new ArrayList<>();
-        for (Source source : query.sources()) {
-            List<SourceColumn> columns =
-                    source.columns().stream()
-                            .map(column ->
-                                    new SourceColumn(
-                                            ids.getOrDefault(column.id(), 0),
-                                            column.name(),
-                                            column.used()))
-                            .toList();
-            sources.add(
-                    source.oid() == from.oid()
-                            ? new Source(to.oid(), source.schema(), source.name(), columns)
-                            : source);
-        }
-        return new StoredQuery(query.sql(), sources, query.searchPath());
     }
 
     /// The query with the columns that its sources have gained between two schemas. Only `*` reaches them: they get names

@@ -34,8 +34,7 @@ public final class ErrorDetails {
                         : principal.mayRead(table)
                                 || (table instanceof TableDescriptor stored
                                         && Hierarchy.lineage(stored, schema).stream()
-                                                .anyMatch(principal::mayRead))
-                                || (table.isSharedPartition() && principal.mayRead(table.stored()));
+                                                .anyMatch(principal::mayRead));
         return isVisible ? error : error.redacted();
     }
 }

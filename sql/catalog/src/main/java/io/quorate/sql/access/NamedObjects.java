@@ -44,16 +44,12 @@ record NamedObjects(Schema schema, List<String> searchPath, Principal principal)
     }
 
     /// Everything that a statement about a relation, sequence or index could take the name for. They are found
-    /// separately along the search path, so there can be several. An index has its table's owner, and a partition
-    /// is changed through its table.
+    /// separately along the search path, so there can be several. An index has its table's owner.
     List<Securable> candidates(QualifiedName name) {
         List<Securable> found = new ArrayList<>();
         Relation relation = relation(name);
         if (relation != null) {
             found.add(Securable.of(relation));
-        }
-        if (relation != null && relation.isSharedPartition()) {
-            found.add(Securable.of(relation.stored()));
         }
         SequenceDescriptor sequence = schema.findSequence(qualifier(name), name.last(), searchPath);
         if (sequence != null) {

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The privileges that a bound statement needs, independent of the role that runs it, and the policies that it was
@@ -133,14 +132,6 @@ public final class RequiredPrivileges {
                 throw need.object().denied();
             }
         }
-    }
-
-    /// The numbers of a relation's columns that the statement itself reads or writes.
-    public IntStream columnsOf(long relation) {
-        return needs.stream()
-                .filter(need -> need.by() == INVOKER && need.object().oid() == relation)
-                .flatMapToInt(need -> Arrays.stream(need.columns()))
-                .filter(column -> column > 0);
     }
 
     /// Whether a privilege was missing at an old snapshot, on a relation that has been redefined since. The grant was

@@ -137,7 +137,15 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                 .forEach(object -> {
                     all.add(of(object, schema));
                     if (object instanceof TableDescriptor table) {
-                        schema.partsOf(table).forEach(each -> all.add(of(each)));
+                        table.sharedPartitions()
+                                .forEach(each ->
+                                        all.add(
+                                                new Securable(
+                                                        Kind.TABLE,
+                                                        each.oid(),
+                                                        "table",
+                                                        each.schema(),
+                                                        each.name())));
                     }
                 });
         return all;
@@ -150,8 +158,7 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         Set<Long> bare = new TreeSet<>();
         for (Change<Long, ?> change : after.rights().changesSince(before.rights())) {
             if (change.after() == null) {
-                TableDescriptor table = schema.tableWithPart(change.key());
-                bare.add(table == null ? change.key() : table.oid());
+                bare.add(change.key());
             }
         }
         List<CatalogObject> all =

@@ -113,9 +113,8 @@ public final class StatementPrivileges {
                     throw superuserOnly("list the regions of all tables");
                 }
                 Relation relation = named.relation(table);
-                Relation stored = relation == null ? null : relation.stored();
-                if (stored != null && !principal.mayRead(stored)) {
-                    throw Securable.of(stored).denied();
+                if (relation != null && !principal.mayRead(relation)) {
+                    throw Securable.of(relation).denied();
                 }
             }
             default -> throw superuserOnly("run this statement");
@@ -482,7 +481,7 @@ public final class StatementPrivileges {
                 continue;
             }
             principal.require(Right.TRUNCATE, Securable.of(relation));
-            TableDescriptor table = schema.table(relation.stored().oid());
+            TableDescriptor table = schema.table(relation.oid());
             if (table != null && statement.cascade()) {
                 for (TableDescriptor each : Hierarchy.tree(table, schema)) {
                     Stream.concat(

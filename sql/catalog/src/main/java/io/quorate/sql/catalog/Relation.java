@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// What can stand in FROM under a name of its own.
-public sealed interface Relation permits TableDescriptor, TablePart, ViewDescriptor, SystemView {
+public sealed interface Relation permits TableDescriptor, ViewDescriptor, SystemView {
     /// `pg_class.oid`.
     long oid();
 
@@ -41,18 +41,8 @@ public sealed interface Relation permits TableDescriptor, TablePart, ViewDescrip
                 domains);
     }
 
-    /// The relation whose descriptor and locks cover this one: itself, or the table of a partition in shared storage.
-    default Relation stored() {
-        return this;
-    }
-
-    /// Whether it is a partition of an earlier release, whose rows are in the storage of its table.
-    default boolean isSharedPartition() {
-        return stored().oid() != oid();
-    }
-
-    /// Whether it was declared with PARTITION BY, in whichever form its partitions are stored.
-    default boolean hasPartitionKey() {
+    /// Whether it was declared with PARTITION BY.
+    default boolean isPartitioned() {
         return false;
     }
 }

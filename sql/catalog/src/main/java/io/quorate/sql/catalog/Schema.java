@@ -504,11 +504,10 @@ public final class Schema {
         return provided != null ? provided : byOid(objects.types(), oid);
     }
 
-    /// The row type of a relation. Sequences, partitions in shared storage and the views of `quorate_internal` have none.
+    /// The row type of a relation. Sequences and the views of `quorate_internal` have none.
     public TypeDescriptor.@Nullable CompositeType rowTypeOf(@Nullable Relation relation) {
         return switch (relation) {
             case null -> null;
-            case TablePart _ -> null;
             case TableDescriptor _, ViewDescriptor _ -> relation.rowType();
             case SystemView view ->
                     systemView(view.oid()) == null || view.schema().equals(INTERNAL)
@@ -621,14 +620,7 @@ public final class Schema {
     /// A user's table, view or partition.
     public @Nullable Relation relation(long oid) {
         Relation found = byOid(objects.views(), oid);
-        found = found != null ? found : table(oid);
-        TableDescriptor owner = found != null ? null : tableWithPart(oid);
-        return owner == null
-                ? found
-                : partsOf(owner).stream()
-                        .filter(part -> part.oid() == oid)
-                        .findFirst()
-                        .orElse(null);
+        return found != null ? found : table(oid);
     }
 
     /// The table that has a partition, index or constraint of that oid.
@@ -648,24 +640,6 @@ public final class Schema {
     /// In order of oid.
     public Collection<TableDescriptor> tables() {
         return objects().tables().values();
-    }
-
-    /// The partitions of all tables.
-    public Collection<TablePart> parts() {
-        return objects().index().partitions().values().stream().flatMap(List::stream).toList();
-    }
-
-    /// The partitions of a table, as [TablePart#of] gives them for its descriptor in this schema.
-    public List<TablePart> partsOf(TableDescriptor table) {
-        note(new SchemaReads.ByOid(table.oid()));
-        return objects.index().partitions().getOrDefault(table.oid(), List.of());
-    }
-
-    /// The tables that have partitions, in order of oid.
-    public List<TableDescriptor> tablesWithParts() {
-        return objects().index().partitions().values().stream()
-                .map(parts -> parts.getFirst().table())
-                .toList();
     }
 
     public Collection<SequenceDescriptor> sequences() {
@@ -967,19 +941,10 @@ public final class Schema {
     private @Nullable Relation findIn(String schema, String name) {
         Relation found = null;
         for (Object owner : having(Entry.key(Kind.RELATION, schema, name))) {
-            Relation relation = (Relation) owner;
-            if (relation instanceof TableDescriptor table) {
-                if (table.name().equals(name) && table.schema().equals(schema)) {
-                    return table;
-                }
-                for (TablePart part : partsOf(table)) {
-                    if (part.name().equals(name) && part.schema().equals(schema)) {
-                        found = part;
-                    }
-                }
-            } else if (found == null) {
-                found = relation;
+            if (owner instanceof TableDescriptor table) {
+                return table;
             }
+            found = found != null ? found : (Relation) owner;
         }
         return found != null ? found : systemViews.find(schema, name);
     }

@@ -27,12 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// names. So the order in which changes are applied does not matter.
 ///
 /// @param roles apart from the rest, so that adding the cluster's roles to a database costs nothing
-/// @param partitions by the oid of each partitioned table
 /// @param parsed by owner, the keys that each text of bound SQL gave. A changed descriptor keeps most of its texts
 public record SchemaIndex(
         PersistentTreeMap<Entry, Boolean> entries,
         PersistentTreeMap<Entry, Boolean> roles,
-        PersistentTreeMap<Long, List<TablePart>> partitions,
         PersistentTreeMap<Long, Map<String, List<Entry>>> parsed) {
     /// The key of the descriptors whose SQL was too deep for the indexing thread's stack. They may refer to anything.
     static final Entry UNPARSED = Entry.key(Kind.REFERENCE, -1);
@@ -41,13 +39,12 @@ public record SchemaIndex(
             new SchemaIndex(
                     PersistentTreeMap.empty(),
                     PersistentTreeMap.empty(),
-                    PersistentTreeMap.empty(),
                     PersistentTreeMap.empty());
 
     public enum Kind {
         NAMESPACE,
         ROLE,
-        /// Of a table, partition or view.
+        /// Of a table or view.
         RELATION,
         INDEX,
         /// The name of any other object in a schema, with the ordinal of its [CatalogKind] as the oid.
@@ -162,23 +159,17 @@ public record SchemaIndex(
     /// @param before the descriptor of that oid so far; null if there is none
     /// @param after null if it is removed
     SchemaIndex replace(long oid, @Nullable Object before, @Nullable Object after) {
-        List<TablePart> parts =
-                after instanceof TableDescriptor table ? TablePart.of(table) : List.of();
         if (before instanceof TableDescriptor old
                 && after instanceof TableDescriptor table
                 && table.hasDefinitionOf(old)) {
-            // The keys stay, but each part refers to its table's descriptor.
-            return parts.isEmpty()
-                    ? this
-                    : new SchemaIndex(entries, roles, partitions.with(oid, parts), parsed);
+            return this;
         }
         Map<String, List<Entry>> known = parsed.getOrDefault(oid, Map.of());
         Entries next = new Entries(oid, known);
-        Set<Entry> gone =
-                new Entries(oid, known).of(before, partitions.getOrDefault(oid, List.of()));
+        Set<Entry> gone = new Entries(oid, known).of(before);
         boolean isRole = before instanceof RoleDescriptor || after instanceof RoleDescriptor;
         PersistentTreeMap<Entry, Boolean> changed = isRole ? roles : entries;
-        for (Entry entry : next.of(after, parts)) {
+        for (Entry entry : next.of(after)) {
             if (!gone.remove(entry)) {
                 changed = changed.with(entry, true);
             }
@@ -189,7 +180,6 @@ public record SchemaIndex(
         return new SchemaIndex(
                 isRole ? entries : changed,
                 isRole ? changed : roles,
-                parts.isEmpty() ? partitions.without(oid) : partitions.with(oid, parts),
                 next.parsed().isEmpty()
                         ? parsed.without(oid)
                         : parsed.with(oid, Map.copyOf(next.parsed())));
@@ -197,10 +187,7 @@ public record SchemaIndex(
 
     SchemaIndex and(SchemaIndex others) {
         return new SchemaIndex(
-                entries.and(others.entries),
-                roles.and(others.roles),
-                partitions.and(others.partitions),
-                parsed.and(others.parsed));
+                entries.and(others.entries), roles.and(others.roles), parsed.and(others.parsed));
     }
 
     /// The oids of [Kind#PART] that a descriptor has.
@@ -213,7 +200,7 @@ public record SchemaIndex(
             table.triggers().forEach(trigger -> oids.add(trigger.oid()));
             table.rowSecurity().policies().forEach(policy -> oids.add(policy.oid()));
             table.foreignKeys().forEach(key -> oids.add(key.oid()));
-            TablePart.of(table).forEach(part -> oids.add(part.oid()));
+            table.sharedPartitions().forEach(part -> oids.add(part.oid()));
         } else if (descriptor instanceof ViewDescriptor view) {
             view.triggers().forEach(trigger -> oids.add(trigger.oid()));
         } else if (descriptor instanceof TypeDescriptor type) {
@@ -239,7 +226,7 @@ public record SchemaIndex(
             this(owner, new HashSet<>(), known, new HashMap<>());
         }
 
-        Set<Entry> of(@Nullable Object descriptor, List<TablePart> parts) {
+        Set<Entry> of(@Nullable Object descriptor) {
             switch (descriptor) {
                 case null -> {}
                 case Subscription _ -> {}
@@ -265,7 +252,6 @@ public record SchemaIndex(
             } else if (descriptor instanceof Relation relation) {
                 stem(relation.schema(), relation.name());
             }
-            parts.forEach(part -> name(Kind.RELATION, part.schema(), part.name()));
             partsOf(descriptor).forEach(oid -> all.add(new Entry(Kind.PART, oid, "", "", owner)));
             if (descriptor instanceof CatalogObject object) {
                 for (Reference reference : object.references()) {

@@ -108,17 +108,18 @@ public record TableDescriptor(
                 primary.primary() && primary.unique(), "the primary index is primary and unique");
     }
 
-    @Override
-    public boolean hasPartitionKey() {
-        return isPartitioned() || partitioning != null;
-    }
-
     /// The expressions of its partition key, and of the keys of partitions that share its storage.
     public List<String> partitionKeys() {
         return partitioning == null ? inheritance.keys() : partitioning.allKeys();
     }
 
+    /// Lists the partitions that share its storage, until the upgrade converts them.
+    public List<Partitioning.Partition> sharedPartitions() {
+        return partitioning == null ? List.of() : partitioning.all().toList();
+    }
+
     /// Whether its rows are in partitions that are tables.
+    @Override
     public boolean isPartitioned() {
         return inheritance.key() != null;
     }
@@ -150,7 +151,6 @@ public record TableDescriptor(
     public boolean acceptsChecksOf(TableDescriptor planned) {
         return version == planned.version
                 || (!planned.inheritance.isPartition()
-                        && planned.partitioning == null
                         && foreignKeys.containsAll(planned.foreignKeys)
                         && acceptsReadsOf(planned));
     }
@@ -467,10 +467,6 @@ public record TableDescriptor(
 
     public TableDescriptor withForeignKeys(List<ForeignKeyDescriptor> newForeignKeys) {
         return change().foreignKeys(newForeignKeys).build();
-    }
-
-    public TableDescriptor withPartitioning(Partitioning newPartitioning) {
-        return change().partitioning(newPartitioning).build();
     }
 
     public TableDescriptor withInheritance(Inheritance newInheritance) {

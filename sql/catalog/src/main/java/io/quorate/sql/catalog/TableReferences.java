@@ -35,11 +35,6 @@ record TableReferences(TableDescriptor table, References out) {
             out.onExpression(self, key);
             out.add(self, new Reference.Columns(key, false), Type.INTERNAL);
         }
-        for (TablePart part : TablePart.of(table)) {
-            out.ofRowType(part.oid());
-            out.add(relation(part.oid(), 0), new Reference.NamedSchema(part.schema()), Type.NORMAL);
-            out.add(relation(part.oid(), 0), relation(part.parent(), 0), Type.AUTOMATIC);
-        }
         if (table.query() != null) {
             out.ofRule(table.oid(), table.query().definition());
         }

@@ -13,7 +13,6 @@ import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.hierarchy.Parentage;
-import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.publication.PublicationUpkeep;
@@ -48,7 +47,6 @@ import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
-import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.tso.api.ClusterMeta;
@@ -78,27 +76,16 @@ public final class DdlStatements {
         this.sequences = sequences;
     }
 
-    /// Runs a statement on tables, other objects or roles, or ADMIN UPGRADE. Returns the command tag.
+    /// Runs a statement on tables, other objects or roles. Returns the command tag.
     public String run(Statement statement, DdlStatementSession session) {
         Schema before = session.changes().known();
         String tag =
                 keepingRowTypes(
                         session,
                         () ->
-                                switch (statement) {
-                                    case RoleStatement role -> alterRoles(role, session);
-                                    case UtilityStatement.UpgradePartitions _ -> {
-                                        PartitionUpgrade.pending(session)
-                                                .forEach(table ->
-                                                        PartitionUpgrade.run(table, session));
-                                        yield PartitionUpgrade.COMMAND;
-                                    }
-                                    case UtilityStatement.UpgradeCatalog _ -> {
-                                        new DefinitionUpgrade(schemas, session).run();
-                                        yield "ADMIN UPGRADE CATALOG";
-                                    }
-                                    default -> authorized(statement, session);
-                                });
+                                statement instanceof RoleStatement role
+                                        ? alterRoles(role, session)
+                                        : authorized(statement, session));
         if (session.changes().known() != before) {
             Recomputation.run(Staleness.ofStatement(before, session), session);
         }

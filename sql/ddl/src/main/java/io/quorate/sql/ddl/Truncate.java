@@ -30,7 +30,7 @@ public final class Truncate {
         Map<Long, TableDescriptor> targets = new LinkedHashMap<>();
         for (TableExpression.TableReference reference : statement.tables()) {
             Relation found = Relations.find(reference.name(), session);
-            refuseOnly(reference, found != null && found.hasPartitionKey());
+            refuseOnly(reference, found != null && found.isPartitioned());
             TableDescriptor table = Relations.requireTable(reference.name(), session);
 
             if (table.query() != null) {

@@ -244,7 +244,7 @@ public final class SubscriberSession implements AutoCloseable {
                                     .map(table ->
                                             Statements.table(
                                                     Statements.name(table.schema(), table.name()),
-                                                    !table.hasPartitionKey(),
+                                                    !table.isPartitioned(),
                                                     null))
                                     .toList();
                     runAs(

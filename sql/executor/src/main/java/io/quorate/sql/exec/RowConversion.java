@@ -103,11 +103,7 @@ public final class RowConversion {
                                     + check.name()
                                     + "\" is violated by some row");
                 }
-                throw check.kind() == BoundCheck.Kind.ROUTE
-                        ? new QuorateException(
-                                ErrorCode.CHECK_VIOLATION,
-                                "no partition of relation \"" + check.name() + "\" found for row")
-                        : isViolated(after, check.name());
+                throw isViolated(after, check.name());
             }
         }
         return row;

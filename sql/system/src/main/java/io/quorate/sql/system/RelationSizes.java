@@ -60,7 +60,7 @@ public record RelationSizes(RegionClient regions, Schema schema, Principal reade
         };
     }
 
-    /// A table's rows are in its primary index, and a partition's in its table: each is counted once.
+    /// A table's rows are in its primary index, and are counted once.
     private @Nullable Long ofRelation(long oid, boolean own, boolean indexes) {
         if (oid == LargeObject.CLASS_OID && own) {
             return sum(List.of(KeyRange.prefix(Keys.ofLargeObjects(schema.databaseOid()))));

@@ -70,7 +70,6 @@ public final class SystemCatalog {
     private final RoutineNames routines;
 
     private final Binder binder;
-    private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
     /// @param cacheBytesMax the limit of the [ViewCache]
     /// @param ofNode gives the views that read the running node, and bring their own columns
@@ -205,7 +204,7 @@ public final class SystemCatalog {
 
     /// Returns the names behind the `reg…` types in one schema.
     public CatalogNames names(Schema schema, List<String> searchPath) {
-        return new CatalogNames(objects.of(schema), routines, searchPath);
+        return new CatalogNames(new ObjectIndex(schema), routines, searchPath);
     }
 
     private Definitions definitions(Schema schema, List<String> searchPath, SessionFormat format) {

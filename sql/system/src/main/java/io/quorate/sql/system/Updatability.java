@@ -1,6 +1,5 @@
 package io.quorate.sql.system;
 
-import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
@@ -45,8 +44,7 @@ record Updatability(Definitions definitions, long relation, boolean countsTrigge
                                         .filter(columns)
                                         .anyMatch(assignable::get));
             }
-            case Relation other -> other.isSharedPartition();
-            case null -> false;
+            case null, default -> false;
         };
     }
 }

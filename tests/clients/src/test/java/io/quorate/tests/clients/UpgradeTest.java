@@ -54,7 +54,6 @@ class UpgradeTest {
                 Connection first = connect(cluster, 0);
                 Connection second = connect(cluster, 1)) {
             readsAsRecorded(FIRST, cluster, 0);
-            awaitOwnStorage(cluster, "quorate");
             readsAsRecorded(FIRST, cluster, 0);
             enforcesConstraints(second);
             writes(second);
@@ -133,7 +132,6 @@ class UpgradeTest {
         unpack(SECOND.resolve("data.zip"), data);
         try (LocalCluster cluster = start(data);
                 Connection connection = connect(cluster, 0)) {
-            awaitOwnStorage(cluster, "quorate", "sales");
             readsAsRecorded(SECOND, cluster, 1);
             servesObjectsOfSecondFixture(cluster);
             assertThat(query(connection, "SHOW REGIONS FROM TABLE shop.orders"))
@@ -151,7 +149,6 @@ class UpgradeTest {
         try (LocalCluster cluster = start(data)) {
             command("restore", backups, cluster);
             readsAsRecorded(SECOND, cluster, 0);
-            awaitOwnStorage(cluster, "quorate", "sales");
             readsAsRecorded(SECOND, cluster, 1);
             servesObjectsOfSecondFixture(cluster);
             checksDatabases(cluster);
@@ -444,21 +441,6 @@ class UpgradeTest {
             assertThat(query(sales, "SELECT count(*) FROM not_yet")).containsExactly("31");
             fails(sales, "23505", "INSERT INTO event (day, weight) VALUES ('2024-04-04', 999)");
             fails(sales, "23505", "INSERT INTO loaded VALUES (3, 'two')");
-        }
-    }
-
-    /// Waits for the automatic conversion of the partitions in shared storage, which have no row type.
-    private static void awaitOwnStorage(LocalCluster cluster, String... databases)
-            throws SQLException {
-        String shared =
-                "SELECT relname FROM pg_class WHERE relispartition AND relkind = 'r' AND reltype = 0";
-        for (String database : databases) {
-            try (Connection connection = connect(cluster, 0, database + "?user=quorate")) {
-                for (int looks = 0; !query(connection, shared).isEmpty(); looks++) {
-                    assertThat(looks).as("looks at the partitions of %s", database).isLessThan(600);
-                    execute(connection, "SELECT pg_sleep(0.2)");
-                }
-            }
         }
     }
 

@@ -2,7 +2,6 @@ package io.quorate.sql.bind.dml;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.bind.query.FromBinder;
-import io.quorate.sql.bind.query.Partitions;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.routine.TransitionTables;
@@ -11,7 +10,6 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
@@ -41,7 +39,6 @@ final class Targets {
                             ErrorCode.WRONG_OBJECT_TYPE,
                             "cannot change materialized view \"" + view.name() + "\"",
                             0);
-            case TablePart part -> Partitions.target(part, binding);
             case ViewDescriptor view ->
                     new ViewTargets(binding).require(view, verb, name.position());
             case SystemView sequence

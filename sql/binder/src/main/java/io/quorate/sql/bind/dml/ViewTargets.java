@@ -7,7 +7,6 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.FromBinder;
-import io.quorate.sql.bind.query.Partitions;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.RangeTable;
 import io.quorate.sql.bind.query.Selection;
@@ -23,7 +22,6 @@ import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.CheckOption;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
@@ -84,8 +82,6 @@ public final class ViewTargets {
                 below = found.target();
             } else if (relation instanceof TableDescriptor table && table.query() == null) {
                 below = Target.toChange(table, inner);
-            } else if (relation instanceof TablePart part) {
-                below = Partitions.target(part, inner);
             } else if (relation instanceof SystemView) {
                 return Found.refused(view, "Views of system catalogs");
             }

@@ -29,7 +29,6 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -287,7 +286,6 @@ public final class FromBinder {
                 relation instanceof TableDescriptor stored ? binding.exposed(stored) : relation;
         return switch (exposed) {
             case ViewDescriptor view -> view(view, reference, lock);
-            case TablePart part -> rows(Partitions.target(part, binding), reference, lock);
             case TableDescriptor table when table.query() == null ->
                     rows(
                             Target.of(
@@ -334,12 +332,8 @@ public final class FromBinder {
         if (!(scan.rel() instanceof Rel.Scan rel)) {
             return scan;
         }
-        TableExpressions expressions = new TableExpressions(binding);
-        List<Scope.Table> tables =
-                scan.tables().stream()
-                        .map(table -> Partitions.withOids(table, rel.relation(), expressions))
-                        .toList();
-        return new Item(expressions.withHidden(rel), tables, scan.columns());
+        return new Item(
+                new TableExpressions(binding).withHidden(rel), scan.tables(), scan.columns());
     }
 
     /// A view: its query, under the names that the view gives.
@@ -538,14 +532,7 @@ public final class FromBinder {
                 rel,
                 List.of(
                         new Scope.Table(table.alias(), table.schema(), columns, keyed, keySlot)
-                                .withRowType(rowTypeOf(relation, table))
-                                .withHidden(
-                                        relation instanceof TablePart part
-                                                ? Partitions.hiddenOf(
-                                                        part,
-                                                        table.alias(),
-                                                        new TableExpressions(binding))
-                                                : List.of())),
+                                .withRowType(rowTypeOf(relation, table))),
                 columns);
     }
 

@@ -79,7 +79,7 @@ public final class TableExpressions {
         List<CheckDescriptor> sorted = new ArrayList<>(table.checks());
         sorted.removeIf(check -> !check.isEnforced());
         sorted.sort(Comparator.comparing(CheckDescriptor::name));
-        List<BoundCheck> checks = new ArrayList<>(Partitions.routeOf(table, this));
+        List<BoundCheck> checks = new ArrayList<>();
         for (CheckDescriptor check : sorted) {
             Expression expression = Parser.parseExpression(check.expressionSql());
             checks.add(new BoundCheck(check.name(), check(expression, table)));

@@ -102,7 +102,7 @@ public record Target(
         if (!reference.only() || named instanceof ViewDescriptor) {
             return this;
         }
-        return named.hasPartitionKey()
+        return named.isPartitioned()
                 ? new Target(table, named, columns, conditions, checks, belowBarrier, true, tree)
                 : withoutInheritors();
     }
@@ -157,7 +157,14 @@ public record Target(
             scan = scan.over(tree);
         }
         if (named == table) {
-            return withSystemColumns(from.withHidden(scan));
+            FromBinder.Item item = from.withHidden(scan);
+            String shown = item.tables().getFirst().alias();
+            for (VersionColumn column : table.systemColumns()) {
+                item =
+                        item.withSystemColumn(
+                                SystemColumns.derived(column, table, table.oid(), shown));
+            }
+            return item;
         }
         Rel rel =
                 withKey && table.hasInsteadTriggers()
@@ -167,19 +174,7 @@ public record Target(
             List<Expr> all = conditions.stream().map(BoundCheck::condition).toList();
             rel = new Rel.Filter(rel, Exprs.and(all));
         }
-        FromBinder.Item item = from.named(rel, named, columns, alias, withKey ? table : null);
-        return named.isSharedPartition() ? withSystemColumns(item) : item;
-    }
-
-    private FromBinder.Item withSystemColumns(FromBinder.Item scan) {
-        FromBinder.Item item = scan;
-        for (VersionColumn column : table.systemColumns()) {
-            item =
-                    item.withSystemColumn(
-                            SystemColumns.derived(
-                                    column, table, named.oid(), scan.tables().getFirst().alias()));
-        }
-        return item;
+        return from.named(rel, named, columns, alias, withKey ? table : null);
     }
 
     /// A condition that is evaluated only for the rows that no security barrier hides.

@@ -63,8 +63,7 @@ final class RoutineLocales {
         readsAnything = DYNAMIC.stream().anyMatch(words::contains);
         return words.contains("collate")
                 || schema.types().stream().anyMatch(this::isNamedWithLocale)
-                || Stream.<Collection<? extends Relation>>of(
-                                schema.tables(), schema.parts(), schema.views())
+                || Stream.<Collection<? extends Relation>>of(schema.tables(), schema.views())
                         .flatMap(Collection::stream)
                         .anyMatch(this::isNamedWithLocale);
     }

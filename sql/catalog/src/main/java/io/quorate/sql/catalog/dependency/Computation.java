@@ -60,7 +60,7 @@ public record Computation(Kind kind, String sql, CatalogObject definer, String n
                 }
             }
             addChecks(Kind.CHECK, table.checks(), table, all);
-            for (String key : table.partitionKeys()) {
+            for (String key : table.inheritance().keys()) {
                 all.add(new Computation(Kind.PARTITION_KEY, key, table, table.name()));
             }
         } else if (object instanceof TypeDescriptor.DomainType domain) {

@@ -4,7 +4,6 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.StoredQuery;
@@ -46,7 +45,7 @@ public record Derived(Relation relation, StoredQuery query) {
                 MaterializedQuery query = table.query();
                 yield query == null ? null : new Derived(table, query.definition());
             }
-            case TablePart _, SystemView _ -> null;
+            case SystemView _ -> null;
         };
     }
 

@@ -1,4 +1,4 @@
-/// Tables as the system tables list them, the default names of their indexes and constraints, and searches by name.
+/// The default names of indexes and constraints, and searches by name.
 @NullMarked
 package io.quorate.sql.catalog.listing;
 

@@ -11,17 +11,15 @@ import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions of a table in shared storage, the form that cluster versions 1 and 2 write. [Inheritance] succeeds it.
+/// A partition key with the bounds of its partitions. All conditions are text over the table's
+/// columns, and are true or false for every row.
 ///
-/// A partition has no place of its own: rows stay where the keys of their table put them, and a partition
-/// is a name for those that fit its bound. All conditions are text over the table's columns, true or false
-/// for every row.
+/// Only cluster versions 1 and 2 stored it, for partitions that share the storage of their table.
 ///
 /// @param keys expressions over the table's columns
 public record Partitioning(Strategy strategy, List<String> keys, List<Partition> partitions) {
@@ -56,10 +54,6 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
                 List<Integer> columnIds,
                 @Nullable Partitioning parts) {
             this(oid, schema, name, bound, columnIds, parts, List.of());
-        }
-
-        public Partition withIndexes(List<PartitionIndex> newIndexes) {
-            return new Partition(oid, schema, name, bound, columnIds, parts, newIndexes);
         }
 
         public Partition withName(String newSchema, String newName) {
@@ -116,18 +110,16 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
         partitions = List.copyOf(partitions);
     }
 
-    public Partitioning withPartitions(List<Partition> newPartitions) {
-        return new Partitioning(strategy, keys, newPartitions);
-    }
-
-    /// With every expression of a key changed.
+    /// Changes the expressions of the keys of all levels.
     public Partitioning mapKeys(UnaryOperator<String> change) {
-        List<Partition> all = new ArrayList<>();
-        for (Partition each : partitions) {
-            Partitioning parts = each.parts();
-            all.add(each.withParts(parts == null ? null : parts.mapKeys(change)));
-        }
-        return new Partitioning(strategy, keys.stream().map(change).toList(), all);
+        return new Partitioning(
+                strategy,
+                keys.stream().map(change).toList(),
+                partitions.stream()
+                        .map(each ->
+                                each.withParts(
+                                        each.parts() == null ? null : each.parts().mapKeys(change)))
+                        .toList());
     }
 
     /// With every partition changed, however deep it is.
@@ -139,32 +131,22 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
                     change.apply(
                             each.withParts(parts == null ? null : parts.mapPartitions(change))));
         }
-        return withPartitions(all);
+        return new Partitioning(strategy, keys, all);
     }
 
-    /// The oids of the indexes that were created on these partitions.
-    public static Set<Long> ownIndexes(Stream<Partition> partitions) {
-        return partitions
+    /// Lists the partitions of all levels, each after its parent.
+    public Stream<Partition> all() {
+        return partitions.stream()
                 .flatMap(each ->
                         Stream.concat(
-                                each.indexes().stream()
-                                        .filter(PartitionIndex.Own.class::isInstance)
-                                        .map(PartitionIndex::index),
-                                each.parts() == null
-                                        ? Stream.empty()
-                                        : ownIndexes(each.parts().partitions().stream()).stream()))
-                .collect(Collectors.toSet());
+                                Stream.of(each),
+                                Stream.ofNullable(each.parts()).flatMap(Partitioning::all)));
     }
 
     /// The keys of all levels.
     public List<String> allKeys() {
-        List<String> all = new ArrayList<>(keys);
-        for (Partition each : partitions) {
-            if (each.parts() != null) {
-                all.addAll(each.parts().allKeys());
-            }
-        }
-        return all;
+        Stream<Partitioning> below = all().flatMap(each -> Stream.ofNullable(each.parts()));
+        return Stream.concat(keys.stream(), below.flatMap(each -> each.keys.stream())).toList();
     }
 
     public @Nullable Partition byDefault() {
@@ -209,15 +191,6 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
                 yield others.isEmpty() ? "true" : "NOT (" + others + ")";
             }
         };
-    }
-
-    /// Holds for the rows that one of the partitions takes, of those that come here.
-    public String takes() {
-        return partitions.isEmpty()
-                ? "false"
-                : partitions.stream()
-                        .map(each -> conditionOf(each.bound()))
-                        .collect(Collectors.joining(" OR "));
     }
 
     private String inList(Bound.In in) {

@@ -84,9 +84,6 @@ public final class CatalogVersions {
                 required.add(BuiltIn.FUNCTION.since(function.oid()), function.sqlName());
             }
         }
-        if (table.partitioning() != null) {
-            table.partitioning().allKeys().forEach(this::addConstants);
-        }
         if (table.query() != null) {
             addConstants(table.query().definition().sql());
         }

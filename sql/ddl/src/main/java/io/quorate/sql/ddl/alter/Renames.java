@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.alter;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Relation;
@@ -8,7 +7,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -138,7 +136,6 @@ public final class Renames {
         }
         switch (relation) {
             case TableDescriptor table -> moveTable(table, to, session);
-            case TablePart _ -> throw Check.unreachable("its table has been converted");
             case ViewDescriptor view -> {
                 refuseTakenIn(changes.known(), to, view.name());
                 changes.put(view.withName(to, view.name()));

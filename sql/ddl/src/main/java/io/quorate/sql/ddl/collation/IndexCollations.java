@@ -118,7 +118,7 @@ public final class IndexCollations {
             Collation own = index.orders().get(i).collation();
             refuseArray(column, own == null ? column.collation() : own);
             IcuLocale equality = Collation.equalityOf(own);
-            if (table.hasPartitionKey()
+            if (table.isPartitioned()
                     && equality != null
                     && !equality.equals(Collation.equalityOf(column.collation()))) {
                 throw DdlErrors.unsupported(

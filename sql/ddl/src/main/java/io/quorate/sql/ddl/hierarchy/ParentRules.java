@@ -39,7 +39,7 @@ public final class ParentRules {
     }
 
     static void requireInheritable(TableDescriptor parent) {
-        if (parent.hasPartitionKey()) {
+        if (parent.isPartitioned()) {
             throw wrongType(
                     "cannot inherit from partitioned table \"%s\"".formatted(parent.name()));
         }

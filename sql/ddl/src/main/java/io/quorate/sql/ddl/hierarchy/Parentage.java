@@ -317,7 +317,7 @@ public final class Parentage {
     }
 
     public void inherit(TableDescriptor found, AlterAction.Inherit inherit) {
-        if (found.inheritance().isPartition() || found.hasPartitionKey()) {
+        if (found.inheritance().isPartition() || found.isPartitioned()) {
             throw ParentRules.wrongType(
                     "cannot change inheritance of %s"
                             .formatted(

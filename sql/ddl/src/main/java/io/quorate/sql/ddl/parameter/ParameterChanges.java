@@ -99,7 +99,7 @@ public final class ParameterChanges {
     public void applyTo(TableDescriptor table, boolean only) {
         WrittenParameters parameters =
                 parse(
-                        table.hasPartitionKey() ? ParameterOwner.PARTITIONED : ParameterOwner.TABLE,
+                        table.isPartitioned() ? ParameterOwner.PARTITIONED : ParameterOwner.TABLE,
                         ParameterOwner.TOAST);
         change(table, parameters);
         if (!only) {

@@ -241,11 +241,11 @@ record StorageParameter(
 
     private static TableDescriptor setReference(TableDescriptor table, @Nullable String value) {
         boolean isReference = Boolean.parseBoolean(value);
-        if (isReference && (table.hasPartitionKey() || Schema.isTemporary(table.schema()))) {
+        if (isReference && (table.isPartitioned() || Schema.isTemporary(table.schema()))) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "a %s table cannot be a reference table"
-                            .formatted(table.hasPartitionKey() ? "partitioned" : "temporary"));
+                            .formatted(table.isPartitioned() ? "partitioned" : "temporary"));
         }
         return table.change().reference(isReference).build();
     }

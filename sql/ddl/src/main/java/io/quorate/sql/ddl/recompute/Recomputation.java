@@ -142,15 +142,11 @@ public final class Recomputation {
     /// Rewrites the table if stored columns need it, and returns whether it has. A rewrite also
     /// builds all indexes, and validates all checks and bounds.
     private boolean rewrite(List<Outdated> outdated) {
-        List<Outdated> causes = new ArrayList<>();
-        for (Outdated each : outdated) {
-            // The partitions of an earlier release share the keys of their table.
-            if (each.kind() == Kind.GENERATED_COLUMN
-                    ? needsNewValues(each)
-                    : each.kind() == Kind.PARTITION_KEY && table().partitioning() != null) {
-                causes.add(each);
-            }
-        }
+        List<Outdated> causes =
+                outdated.stream()
+                        .filter(each ->
+                                each.kind() == Kind.GENERATED_COLUMN && needsNewValues(each))
+                        .toList();
         return !causes.isEmpty() && attempt(causes, () -> rewriteFor(causes));
     }
 

@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Constraint;
@@ -33,10 +32,6 @@ public final class Relations {
         return switch (find(name, session)) {
             case null -> null;
             case TableDescriptor table -> table;
-            case TablePart part ->
-                    throw DdlErrors.unsupported(
-                            "changing partition \"" + part.name() + "\" by itself",
-                            name.position());
             case ViewDescriptor view ->
                     throw new QuorateException(
                             ErrorCode.WRONG_OBJECT_TYPE, "\"" + view.name() + "\" is not a table");
@@ -89,6 +84,6 @@ public final class Relations {
     public static TableExpression.TableReference rows(
             TableDescriptor table, @Nullable String alias) {
         return Statements.table(
-                Statements.name(table.schema(), table.name()), !table.hasPartitionKey(), alias);
+                Statements.name(table.schema(), table.name()), !table.isPartitioned(), alias);
     }
 }

@@ -19,7 +19,6 @@ import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.dependency.SystemRelationUses;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.backfill.Renumbering;
@@ -30,9 +29,11 @@ import io.quorate.sql.ddl.recompute.StoredStems;
 import io.quorate.sql.ddl.resolve.LaterNames;
 import io.quorate.sql.ddl.restore.RestoreSet.Member;
 import io.quorate.sql.ddl.restore.RestoreSet.Root;
-import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.upgrade.RestoreUpgrade;
+import io.quorate.sql.ddl.upgrade.SharedPartitions;
+import io.quorate.sql.ddl.upgrade.TextBodies;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -113,6 +114,8 @@ public final class ObjectRestore {
         Prerequisites prerequisites = new Prerequisites(source, all, selected, session);
         all.addAll(prerequisites.missing());
         others.addAll(prerequisites.missing());
+        SharedPartitions.requireNoneLeftOut(
+                all, set.schemas().stream().map(each -> each.old().name()).toList(), past);
         all.forEach(locale::checkDefinition);
         new SystemRelationUses(past, live).requirePortable(all);
         prerequisites.replacedTypes().forEach(locale::checkDefinition);
@@ -174,6 +177,7 @@ public final class ObjectRestore {
         }
         foreignKeys.validate(own.tables().values(), numbers);
         recompute(own.tables().values(), numbers);
+        RestoreUpgrade.run(all.stream().map(each -> numbers.id(each.oid())).toList(), session);
         RestoredReplication.logRows(tables.values(), keepsIds, session);
         StoredStems.warn(tables.values(), past.database().valuesVersion(), session);
         // Only now, so that the restore runs the former owner's code as that role.
@@ -259,7 +263,7 @@ public final class ObjectRestore {
         });
         others.replaceAll(each ->
                 each instanceof RoutineDescriptor routine
-                        ? StandardBodies.upgraded(routine, past, session)
+                        ? TextBodies.bound(routine, past, session)
                         : each);
         return others;
     }
@@ -346,9 +350,11 @@ public final class ObjectRestore {
                             : names.choose(schema, old.name(), root.table().name(), root.newName());
             TableDescriptor table =
                     old.renumbered(numbers).change().schema(schema).name(name).build();
-            Partitioning parts = table.partitioning();
-            if (parts != null) {
-                table = table.withPartitioning(parts.mapPartitions(part -> named(part, root)));
+            if (table.partitioning() instanceof Partitioning parts) {
+                table =
+                        table.change()
+                                .partitioning(parts.mapPartitions(part -> named(part, root)))
+                                .build();
             }
             UnaryOperator<IndexDescriptor> rename =
                     index ->
@@ -366,17 +372,11 @@ public final class ObjectRestore {
         return tables;
     }
 
-    /// A partition that shares its table's storage.
+    /// Names a partition that shares its table's storage. The upgrade names its indexes.
     private Partitioning.Partition named(Partitioning.Partition part, Root root) {
         String schema = schemas.open(root.schemaOf(part.schema()));
         String name = names.choose(schema, part.name(), root.table().name(), root.newName());
-        List<PartitionIndex> indexes = new ArrayList<>(part.indexes());
-        indexes.replaceAll(index ->
-                index instanceof PartitionIndex.Inherited(long parent, long oid, String old)
-                        ? new PartitionIndex.Inherited(
-                                parent, oid, names.choose(schema, old, part.name(), name))
-                        : index);
-        return part.withName(schema, name).withIndexes(indexes);
+        return part.withName(schema, name);
     }
 
     /// Stores an object that has no rows and belongs to no table.

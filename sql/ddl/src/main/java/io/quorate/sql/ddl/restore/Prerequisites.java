@@ -33,11 +33,9 @@ import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.catalog.reference.Reference.Target;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
-import io.quorate.sql.parse.Parser;
-import io.quorate.sql.parse.ast.build.Trees;
+import io.quorate.sql.ddl.upgrade.TextBodies;
 import io.quorate.sql.textsearch.Dictionary;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayDeque;
@@ -217,31 +215,7 @@ final class Prerequisites {
             }
             use(routine.oid(), now.oid());
         } else if (isRequired) {
-            RoutineDescriptor bound = StandardBodies.upgraded(routine, past, session);
-            restore(bound);
-            if (bound.body() instanceof RoutineDescriptor.Standard body && !body.isBound()) {
-                refuseCapture(body);
-            }
-        }
-    }
-
-    /// A column that a live relation has gained could take over a name in a body that is stored as text.
-    private void refuseCapture(RoutineDescriptor.Standard body) {
-        Set<String> names = new HashSet<>();
-        for (String text : body.texts()) {
-            names.addAll(Trees.columnNames(Parser.parseStatement(text)));
-        }
-        for (RoutineDescriptor.Use use : body.uses()) {
-            Relation old = past.relation(use.object());
-            Relation now = old == null ? null : counterparts.of(old);
-            if (old != null && now != null) {
-                List<String> known = old.columns().stream().map(RelationColumn::name).toList();
-                if (now.columns().stream()
-                        .map(RelationColumn::name)
-                        .anyMatch(name -> names.contains(name) && !known.contains(name))) {
-                    throw changed(old.kind(), old.name());
-                }
-            }
+            restore(TextBodies.bound(routine, past, session));
         }
     }
 

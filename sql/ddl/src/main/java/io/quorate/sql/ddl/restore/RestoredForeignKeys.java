@@ -141,7 +141,7 @@ final class RestoredForeignKeys {
     }
 
     private static boolean isOfPartitioned(ForeignKeyDescriptor key, TableDescriptor table) {
-        return table.hasPartitionKey() || table.inheritance().originOf(key.oid()) != 0;
+        return !table.partitionKeys().isEmpty() || table.inheritance().originOf(key.oid()) != 0;
     }
 
     /// Before the tables are stored: nobody may go on deleting what they refer to without looking there.

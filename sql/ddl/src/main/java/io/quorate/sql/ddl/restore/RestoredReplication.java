@@ -1,8 +1,7 @@
 package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Replication.Identity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -30,14 +29,6 @@ final class RestoredReplication {
         Schema live = changes.known();
         TableDescriptor table = Check.present(live.table(oid), "it is stored");
         String name = "table \"" + table.name() + "\"";
-        if (table.partitioning() != null && !live.replication().publications().isEmpty()) {
-            // Its partitions are truncated, dropped and upgraded without a log.
-            throw new QuorateException(
-                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            name + " has partitions in the form of an earlier release")
-                    .withHint(
-                            "Restore it into a database without publications, and run ADMIN UPGRADE PARTITIONS there.");
-        }
         if (!isPublished(table, live)) {
             if (isPublished(old, past)) {
                 session.notice("00000", name + " is not added to the publications that had it");
@@ -60,6 +51,9 @@ final class RestoredReplication {
         List<TableDescriptor> tables =
                 restored.stream()
                         .map(each -> TableChanges.current(session.changes(), each))
+                        // The upgrade may have given a table its partitions.
+                        .flatMap(each -> Hierarchy.withPartitions(each, live).stream())
+                        .distinct()
                         .toList();
         if (wereDropped) {
             session.captured().truncated(tables, live, false, false);

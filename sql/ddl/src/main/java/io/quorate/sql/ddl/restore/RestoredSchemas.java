@@ -6,7 +6,6 @@ import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.RightsDescriptor;
-import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -24,7 +23,6 @@ record RestoredSchemas(Schema past, Schema live, RestoredRoles roles, DdlSession
         Map<Long, Long> oids = new TreeMap<>();
         for (RestoreSet.WholeSchema schema : set.schemas()) {
             oids.put(schema.old().oid(), put(schema, keepsIds, isPrivate));
-            SharedPartitions.requireNoneLeftOut(schema.old().name(), set.members().keySet(), past);
         }
         for (RestoreSet.Member member : set.members().values()) {
             String target = member.root().newSchema();

@@ -99,9 +99,7 @@ public final class Ownership {
 
     private static boolean exists(Securable object, Schema schema) {
         long oid = object.oid();
-        return schema.object(oid) != null
-                || schema.relation(oid) != null
-                || schema.catalog().database(oid) != null;
+        return schema.object(oid) != null || schema.catalog().database(oid) != null;
     }
 
     /// ALTER … OWNER TO.

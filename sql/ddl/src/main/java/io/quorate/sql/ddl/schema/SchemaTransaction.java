@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
@@ -25,7 +26,6 @@ import io.quorate.sql.catalog.store.RemovalLog.OwnedChange;
 import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.internal.ClusterDefaults;
-import io.quorate.sql.stored.EarlierRebuilds;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.internal.Transaction;
 import java.util.ArrayList;
@@ -147,6 +147,10 @@ public final class SchemaTransaction {
 
     public Transaction transaction() {
         return transaction;
+    }
+
+    public Env env() {
+        return manager.env();
     }
 
     public SchemaLocks locks() {
@@ -348,9 +352,7 @@ public final class SchemaTransaction {
         } else if (object instanceof TableDescriptor table) {
             TableDescriptor before = overlay.working().table(table.oid());
             storageChanges.noteReplaced(before, table);
-            TableDescriptor next =
-                    EarlierRebuilds.exempt(before, table, manager.env().clusterVersion());
-            changeScopeOf(table, objects -> objects.with(next.withBlockedIn(0)));
+            changeScopeOf(table, objects -> objects.with(table.withBlockedIn(0)));
         } else {
             if (object instanceof SequenceDescriptor sequence
                     && known().object(sequence.oid()) instanceof SequenceDescriptor before
@@ -465,7 +467,6 @@ public final class SchemaTransaction {
                 object instanceof CatalogObject.InSchema member
                         ? member.schema()
                         : object.name())) {
-            temporary.queries().note(object, this::known);
             temporary.change(change);
         } else {
             long scope = catalog().databaseOfTable(object.oid(), temporary.database());

@@ -34,7 +34,6 @@ public final class TemporaryObjects {
     private final LongSupplier ids;
     private final String namespace;
     private final Set<Long> written = new TreeSet<>();
-    private final TemporaryQueries queries = new TemporaryQueries();
     private final TemporaryIndexes indexes = new TemporaryIndexes();
     private volatile State committed = NOTHING;
     private volatile State current = NOTHING;
@@ -166,9 +165,7 @@ public final class TemporaryObjects {
                     new Picture(
                             shared,
                             objects,
-                            queries.redirected(
-                                    marked == objects ? whole : shared.schemaWith(database, marked),
-                                    marked));
+                            marked == objects ? whole : shared.schemaWith(database, marked));
             picture = last;
         }
         return last.whole();
@@ -196,10 +193,6 @@ public final class TemporaryObjects {
             lastShared = last;
         }
         return last;
-    }
-
-    TemporaryQueries queries() {
-        return queries;
     }
 
     void change(UnaryOperator<SchemaObjects> change) {
@@ -299,7 +292,6 @@ public final class TemporaryObjects {
             committed = current;
         }
         current = committed;
-        queries.retain(current.objects());
         if (current == NOTHING) {
             picture = null;
             ofRights = null;

@@ -119,10 +119,6 @@ public final class ClusterUsage {
         return counters.addInitial(count, schemas.catalog());
     }
 
-    void addUnanalyzed(long table, long rows) {
-        counters.addUnanalyzed(table, rows, schemas.catalog());
-    }
-
     /// By table, the rows that have changed since it was analyzed, on the nodes that answer.
     SortedMap<Long, Long> changedRows(Catalog catalog) {
         return changedRows(ask(nodes.get(), Request.LIST_CHANGES).values(), catalog);

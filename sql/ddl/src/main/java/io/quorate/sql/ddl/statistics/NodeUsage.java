@@ -91,7 +91,7 @@ final class NodeUsage {
     }
 
     /// Corrects the rows that have changed since the table was analyzed, and no counter.
-    void addUnanalyzed(long table, long rows, Catalog catalog) {
+    private void addUnanalyzed(long table, long rows, Catalog catalog) {
         baselineOf(table, catalog);
         baselines.computeIfPresent(
                 table,

@@ -89,11 +89,6 @@ public final class StatisticsKeeper implements JobSource {
         unschedule.run();
     }
 
-    /// A schema change has moved so many rows into a table. They count toward its next ANALYZE.
-    public void changed(long table, long rows) {
-        usage.addUnanalyzed(table, rows);
-    }
-
     /// Runs an ANALYZE of a table, and returns what it adds to the usage counters.
     public List<Count> counted(long table, boolean isAutomatic, Runnable analysis) {
         long startNanos = env.clock().nanos();

@@ -133,7 +133,7 @@ public final class DeclaredNotNulls {
 
     /// Throws unless the column's one constraint can be NO INHERIT.
     private void checkNoInherit(String column, TableDescriptor table, Schema schema) {
-        if (table.hasPartitionKey()) {
+        if (table.isPartitioned()) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "not-null constraints on partitioned tables cannot be NO INHERIT");

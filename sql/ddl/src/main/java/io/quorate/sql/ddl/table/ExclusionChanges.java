@@ -43,7 +43,7 @@ public final class ExclusionChanges {
 
     /// Builds the index and checks the existing rows, while writes to the table are blocked.
     public void add(Constraint.Exclude written, TableDescriptor found) {
-        if (found.hasPartitionKey()) {
+        if (found.isPartitioned()) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "exclusion constraints are not supported on partitioned tables")
@@ -90,7 +90,7 @@ public final class ExclusionChanges {
 
     /// For LIKE.
     static void refuseCopyToPartitioned(IndexDescriptor index, TableDescriptor made) {
-        if (index.isExclusion() && made.hasPartitionKey()) {
+        if (index.isExclusion() && made.isPartitioned()) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "cannot create exclusion constraints on partitioned table \"%s\""

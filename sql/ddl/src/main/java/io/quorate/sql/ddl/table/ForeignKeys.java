@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -17,7 +16,6 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Validity;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -81,7 +79,6 @@ public final class ForeignKeys {
                             "relation \"" + String.join(".", name.parts()) + "\" does not exist");
             case TableDescriptor table when table.query() == null -> table;
             case TableDescriptor view -> throw notATable(view);
-            case TablePart part -> throw DdlErrors.unsupported("a foreign key to a partition", 0);
             case ViewDescriptor view -> throw notATable(view);
             case SystemView view ->
                     throw new QuorateException(

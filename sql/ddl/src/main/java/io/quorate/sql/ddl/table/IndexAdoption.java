@@ -54,7 +54,7 @@ public final class IndexAdoption {
                             "Cannot create a primary key or unique constraint using such an index.")
                     .withPosition(key.position());
         }
-        if (table.hasPartitionKey()) {
+        if (table.isPartitioned()) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "ALTER TABLE / ADD CONSTRAINT USING INDEX is not supported on partitioned tables");

@@ -567,7 +567,7 @@ public final class TableBuilder {
                         session.definitions().check(check.condition(), table),
                         check.isEnforced() ? Validity.VALID : Validity.NOT_ENFORCED);
         if (check.noInherit()) {
-            if (table.hasPartitionKey()) {
+            if (table.isPartitioned()) {
                 throw new QuorateException(
                         ErrorCode.INVALID_TABLE_DEFINITION,
                         "cannot add NO INHERIT constraint to partitioned table \""

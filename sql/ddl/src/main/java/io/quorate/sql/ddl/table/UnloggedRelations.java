@@ -99,7 +99,7 @@ public final class UnloggedRelations {
     public static void set(
             AlterAction.SetLogged action, TableDescriptor found, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        if (found.hasPartitionKey()) {
+        if (found.isPartitioned()) {
             acceptOnPartitioned(action, found, session);
             return;
         }

@@ -124,8 +124,7 @@ public final class DdlAudit implements TransactionListener {
         return StatementKinds.changesSchema(statement)
                 || changesNodes(statement)
                 || statement instanceof UtilityStatement.Rebuild
-                || statement instanceof UtilityStatement.UpgradeCatalog
-                || statement instanceof UtilityStatement.UpgradePartitions;
+                || statement instanceof UtilityStatement.UpgradeCatalog;
     }
 
     private static boolean changesNodes(Statement statement) {

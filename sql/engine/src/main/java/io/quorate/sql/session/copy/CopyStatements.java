@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
@@ -275,11 +274,9 @@ public final class CopyStatements {
         return Statements.name(relation.schema(), relation.name());
     }
 
-    /// The table that holds the rows of a table or partition.
     private static TableDescriptor table(Relation relation) {
         return switch (relation) {
             case TableDescriptor table -> table;
-            case TablePart part -> part.table();
             case ViewDescriptor view when view.hasInsteadTrigger(TriggerDescriptor.Event.INSERT) ->
                     view.asTable();
             case ViewDescriptor _ ->

@@ -147,10 +147,7 @@ public final class AmcheckFunctions implements Language {
                             "cannot check relation \"" + relation.name() + "\"")
                     .withDetail("This operation is not supported for " + relation.kinds() + ".");
         }
-        Relation own = schema.relation(oid);
-        return own != null && own.stored() instanceof TableDescriptor table
-                ? List.of(table)
-                : List.of();
+        return schema.relation(oid) instanceof TableDescriptor table ? List.of(table) : List.of();
     }
 
     /// A row of `pg_class`.

@@ -58,13 +58,12 @@ public final class LockTables {
         }
     }
 
-    /// A view is locked with all that it reads, a table with those below it, and a partition in shared storage by locking
-    /// its whole table.
+    /// A view is locked with all that it reads, and a table with those below it.
     private void lock(Relation relation, boolean only, Schema schema, Set<Long> seen) {
         if (!seen.add(relation.oid())) {
             return;
         }
-        long oid = relation.stored().oid();
+        long oid = relation.oid();
         if (!statement.nowait()) {
             locks.lock(LockTag.relation(oid), mode, Scope.TRANSACTION);
         } else if (!locks.tryLock(LockTag.relation(oid), mode, Scope.TRANSACTION)) {

@@ -49,9 +49,7 @@ public record StoredCode(SessionScope session, Binder binder, Planner planner) {
 
     /// An object that the schema lacks has no owner to lend privileges.
     private static long ownerOf(long object, Schema schema) {
-        return schema.object(object) == null && schema.relation(object) == null
-                ? Principal.NOBODY
-                : CodeRole.of(object, schema);
+        return schema.object(object) == null ? Principal.NOBODY : CodeRole.of(object, schema);
     }
 
     private <T extends @Nullable Object> T as(long owner, Supplier<T> work) {

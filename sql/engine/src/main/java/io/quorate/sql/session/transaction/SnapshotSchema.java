@@ -126,7 +126,7 @@ final class SnapshotSchema {
             return true;
         }
         // A partition that shared the storage of its table had rows, but no descriptor.
-        if (ofSnapshot.schema(database).relation(table.oid()) != null) {
+        if (ofSnapshot.schema(database).holderOf(table.oid()) != null) {
             return table.isPartitioned();
         }
         return (!isScanned || table.inheritance().isPartition())
@@ -147,7 +147,7 @@ final class SnapshotSchema {
         return IndexDescriptor.includes(older.validIndexes(), newer.validIndexes())
                 && older.inheritance().parents().equals(newer.inheritance().parents())
                 && Objects.equals(older.inheritance().bound(), newer.inheritance().bound())
-                && !older.hasPartitionKey();
+                && !older.isPartitioned();
     }
 
     /// A bulk load writes keys before its table is committed.

@@ -7,7 +7,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.IndexStatements;
-import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.CrossDatabaseNames;
@@ -30,8 +29,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The statements that run as several transactions: those with CONCURRENTLY, and ADMIN UPGRADE PARTITIONS.
-/// Where that is impossible they run as one, the former with a warning.
+/// The statements that run as several transactions: those with CONCURRENTLY. Where that is impossible
+/// they run as one, with a warning.
 final class ConcurrentStatements {
     private final SessionScope session;
     private final TransactionBlock block;
@@ -83,17 +82,6 @@ final class ConcurrentStatements {
                             && standsAlone() -> {
                 detach(alter, detach);
                 yield "ALTER TABLE";
-            }
-            case UtilityStatement.UpgradePartitions _
-                    when !block.isInBlock() && block.isFresh() -> {
-                for (TableDescriptor table :
-                        change.commitStep(() -> PartitionUpgrade.pending(change))) {
-                    change.commitStep(() -> {
-                        PartitionUpgrade.run(change.changes().known().table(table.oid()), change);
-                        return table;
-                    });
-                }
-                yield PartitionUpgrade.COMMAND;
             }
             default -> null;
         };

@@ -22,8 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// ADMIN CHECK TABLE and REINDEX. A partitioned table stands for its partitions, and a partition in shared storage for
-/// the table that holds its rows.
+/// ADMIN CHECK TABLE and REINDEX. A partitioned table stands for its partitions.
 final class IntegrityStatements {
     private final SessionScope session;
     private final TableChecker checker;
@@ -144,7 +143,7 @@ final class IntegrityStatements {
     }
 
     private TableDescriptor table(QualifiedName name, Schema schema) {
-        if (session.requireRelation(name, schema).stored() instanceof TableDescriptor table) {
+        if (session.requireRelation(name, schema) instanceof TableDescriptor table) {
             return table;
         }
         throw new QuorateException(

@@ -14,7 +14,7 @@ import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.raftstore.internal.health.HealthReport;
 import io.quorate.sql.algebra.OutputColumn;
-import io.quorate.sql.ddl.legacy.ComputedDataUpgrade;
+import io.quorate.sql.ddl.recompute.ComputedDataJobs;
 import io.quorate.sql.ddl.region.CatalogPlacement;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -106,7 +106,7 @@ final class NodeStatements {
                 new Diagnosis(membership.probeHealth()),
                 membership.health(),
                 clock == null ? Map.of() : clock.offsets(),
-                ComputedDataUpgrade.problemsIn(schemas.leases().current()));
+                ComputedDataJobs.problemsIn(schemas.leases().current()));
     }
 
     UtilityResult showHealth() {

@@ -9,6 +9,7 @@ import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.ddl.PastQuery;
 import io.quorate.sql.ddl.restore.History;
+import io.quorate.sql.ddl.upgrade.SharedPartitions;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.SystemTime;
 import io.quorate.sql.parse.ast.TableStatement;
@@ -218,6 +219,8 @@ final class Snapshots {
                         "database \"%s\" did not exist at that time"
                                 .formatted(session.schema().database().name()));
             }
+            SharedPartitions.requireNoneIn(
+                    catalog.objects(database()), history.schemas().catalog().objects(database()));
             return catalog;
         } finally {
             reader.rollback();

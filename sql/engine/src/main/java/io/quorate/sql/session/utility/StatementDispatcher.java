@@ -20,6 +20,7 @@ import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.restore.Flashback;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
+import io.quorate.sql.ddl.upgrade.DefinitionUpgrade;
 import io.quorate.sql.internal.ClusterDefaults;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -344,9 +345,10 @@ public final class StatementDispatcher implements ClientStatements {
                     ObjectStatement _,
                     RoleStatement _,
                     UtilityStatement.Rebuild _,
-                    UtilityStatement.UpgradePartitions _,
                     UtilityStatement.UpgradeCatalog _ ->
                     done(changeSchema(statement, schemaChange(context)));
+            // A database is upgraded before it opens.
+            case UtilityStatement.UpgradePartitions _ -> done("ADMIN UPGRADE PARTITIONS");
             case UtilityStatement.AsOf asOf -> snapshots.run(asOf, handle, values);
             case UtilityStatement.Copy copy ->
                     new UtilityResult.Copy(copies.run(copy, context, commands));
@@ -432,10 +434,16 @@ public final class StatementDispatcher implements ClientStatements {
                 runner.ddl()
                         .changeSchema(() -> {
                             String result =
-                                    statement instanceof UtilityStatement.Rebuild rebuild
-                                            ? DdlStatements.keepingRowTypes(
-                                                    ddl, () -> integrity(ddl).rebuild(rebuild))
-                                            : services.ddlStatements().run(statement, ddl);
+                                    switch (statement) {
+                                        case UtilityStatement.Rebuild rebuild ->
+                                                DdlStatements.keepingRowTypes(
+                                                        ddl, () -> integrity(ddl).rebuild(rebuild));
+                                        case UtilityStatement.UpgradeCatalog _ -> {
+                                            new DefinitionUpgrade(ddl).run();
+                                            yield "ADMIN UPGRADE CATALOG";
+                                        }
+                                        default -> services.ddlStatements().run(statement, ddl);
+                                    };
                             if (transactions.temporary().mark().objects() != temporary) {
                                 session.roles().requireUnrestricted("change temporary objects");
                             }

@@ -138,7 +138,7 @@ public final class CheckReplanner {
     /// The oids of the foreign keys that now cover the partitions which have left the referring table.
     private Set<Long> detachedKeys(Gone check) {
         ChangedTable referring = check.dependent().table();
-        return referring.rows().table().hasPartitionKey()
+        return referring.rows().table().isPartitioned()
                 ? detached.computeIfAbsent(referring, this::findDetachedKeys)
                 : Set.of();
     }

@@ -204,11 +204,9 @@ final class RowWriter implements TableWriter {
     /// The table's constraints, for a row that has its generated columns.
     void checkComputed(@Nullable Object[] row) {
         if (!isWritable) {
+            requireUpgraded();
             OutdatedKeys.requireWritable(changed, frame);
             isWritable = true;
-        }
-        if (table.partitioning() != null) {
-            check(row, true);
         }
         ColumnDescriptor column = table.violatedNotNull(row);
         if (column != null) {
@@ -225,16 +223,20 @@ final class RowWriter implements TableWriter {
         checkConstraints(row);
     }
 
-    /// Only the CHECK constraints and partition bounds.
-    void checkConstraints(@Nullable Object[] row) {
-        check(row, false);
+    /// Refuses a table that awaits its upgrade, since nothing here checks its partitions' bounds.
+    private void requireUpgraded() {
+        if (table.partitioning() != null) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "table \"" + table.name() + "\" has not been upgraded yet")
+                    .withHint("A new connection to the database upgrades it.");
+        }
     }
 
-    /// @param routes whether to look for a partition, or at the constraints
-    private void check(@Nullable Object[] row, boolean routes) {
+    /// Only the CHECK constraints and partition bounds.
+    void checkConstraints(@Nullable Object[] row) {
         for (PlanNode.NamedCheck check : checks) {
-            if ((check.kind() == BoundCheck.Kind.ROUTE) == routes
-                    && Boolean.FALSE.equals(frame.evaluate(check.condition(), row))) {
+            if (Boolean.FALSE.equals(frame.evaluate(check.condition(), row))) {
                 throw violated(check, row);
             }
         }
@@ -252,11 +254,6 @@ final class RowWriter implements TableWriter {
                                     "new row violates check option for view " + name)
                             .withDetail(failingRow(row));
             case PARTITION -> outsidePartition(check.name(), row);
-            case ROUTE ->
-                    new QuorateException(
-                                    ErrorCode.CHECK_VIOLATION,
-                                    "no partition of relation " + name + " found for row")
-                            .withDetail(failingRow(row));
             case CONSTRAINT ->
                     new QuorateException(
                                     ErrorCode.CHECK_VIOLATION,

@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.catalog.dependency.DependencyGraph;
-import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.part.CommentTarget;
@@ -189,7 +188,7 @@ public final class InformationColumns {
     }
 
     private static void generationInputs(Schema schema, RowSet rows) {
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : schema.tables()) {
             for (ColumnDescriptor column : table.visibleColumns()) {
                 String sql = column.defaultSql();
                 if (!column.isGenerated() || sql == null) {
@@ -212,7 +211,7 @@ public final class InformationColumns {
     }
 
     private static void domainColumns(Schema schema, RowSet rows) {
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : schema.tables()) {
             for (ColumnDescriptor column : table.visibleColumns()) {
                 TypeDescriptor domain = schema.domain(column.domain());
                 if (domain != null) {

@@ -11,7 +11,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.system.pgcatalog.CollationFamily;
@@ -212,7 +211,7 @@ public final class InformationTypes {
 
     /// Visits the columns of tables and views. The standard has no materialized views.
     private static void forEachColumn(Schema schema, Definitions definitions, ColumnAction action) {
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : schema.tables()) {
             if (table.query() == null) {
                 for (ColumnDescriptor column : table.visibleColumns()) {
                     action.accept(

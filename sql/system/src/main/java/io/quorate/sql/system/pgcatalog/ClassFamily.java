@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
-import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -118,12 +117,10 @@ public final class ClassFamily {
         }
     }
 
-    private void table(Schema schema, ListedTable listed, RowSet rows) {
-        TableDescriptor table = listed.table();
-
-        Inheritance.Key parts = listed.inheritance().key();
-        Partitioning.Bound bound = listed.inheritance().bound();
-        boolean hasChildren = listed.hasChildren(schema);
+    private void table(Schema schema, TableDescriptor table, RowSet rows) {
+        Inheritance.Key parts = table.inheritance().key();
+        Partitioning.Bound bound = table.inheritance().bound();
+        boolean hasChildren = !schema.childrenOf(table).isEmpty();
         RelationEstimate size = RelationEstimate.ofTable(table, schema);
         relation(
                         schema,
@@ -133,7 +130,7 @@ public final class ClassFamily {
                         table.name(),
                         table.query() != null ? "m" : parts != null ? "p" : "r")
                 .set("relpersistence", persistence(table.schema(), table.isUnlogged()))
-                .set("reltype", listed.part() == null ? table.oid() : 0)
+                .set("reltype", table.oid())
                 .set("relam", parts == null ? Oids.HEAP : 0)
                 .set("reltuples", (Object) size.rows())
                 .set("relpages", size.pages())
@@ -144,9 +141,7 @@ public final class ClassFamily {
                 .set("reloptions", options(table))
                 .set("relchecks", table.checks().size())
                 .set("relhasindex", !visibleIndexes(table).isEmpty())
-                .set(
-                        "relhastriggers",
-                        !table.triggers().isEmpty() || hasForeignKeys(schema, listed.stored()))
+                .set("relhastriggers", !table.triggers().isEmpty() || hasForeignKeys(schema, table))
                 .set("relrowsecurity", table.rowSecurity().isEnabled())
                 .set("relforcerowsecurity", table.rowSecurity().isForced())
                 .set("relhassubclass", hasChildren)
@@ -173,7 +168,7 @@ public final class ClassFamily {
                     .set("reloptions", AccessMethods.options(index))
                     .set("relnatts", table.columnsOf(index).size())
                     .set("relhassubclass", hasChildren && parts != null)
-                    .set("relispartition", listed.origins().containsKey(index.oid()))
+                    .set("relispartition", table.inheritance().originOf(index.oid()) != 0)
                     .set("relreplident", "n");
         }
     }
@@ -285,22 +280,14 @@ public final class ClassFamily {
         }
     }
 
-    private void tableColumns(Schema schema, ListedTable listed, RowSet rows) {
-        TableDescriptor table = listed.table();
+    private void tableColumns(Schema schema, TableDescriptor table, RowSet rows) {
         droppedColumns(rows, table);
         for (ColumnDescriptor column : table.visibleColumns()) {
             column(rows, table.oid(), column.id(), column)
                     .set(
                             "attislocal",
-                            listed.part() == null
-                                    && !table.inheritance()
-                                            .inheritedColumns()
-                                            .contains(column.id()))
-                    .set(
-                            "attinhcount",
-                            listed.part() == null
-                                    ? Hierarchy.parentsWithColumn(column.name(), table, schema)
-                                    : 1)
+                            !table.inheritance().inheritedColumns().contains(column.id()))
+                    .set("attinhcount", Hierarchy.parentsWithColumn(column.name(), table, schema))
                     .set("atttypmod", typmod(column))
                     .set("attacl", RoleFamily.rights(schema, table.oid(), column.id()))
                     .set("attnotnull", table.rejectsNull(column))
@@ -383,8 +370,7 @@ public final class ClassFamily {
                 .set("attcollation", CollationFamily.oid(column.collation(), entry.collation()));
     }
 
-    private static void defaults(Schema schema, ListedTable listed, RowSet rows) {
-        TableDescriptor table = listed.table();
+    private static void defaults(Schema schema, TableDescriptor table, RowSet rows) {
         for (ColumnDescriptor column : table.visibleColumns()) {
             if (hasDefault(column)) {
                 rows.row()

@@ -64,7 +64,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 + (found.part().isDistinct() ? "UNIQUE " : "")
                 + "INDEX "
                 + Identifiers.quote(found.part().name())
-                + (found.table().hasPartitionKey() && !pretty ? " ON ONLY " : " ON ")
+                + (found.table().isPartitioned() && !pretty ? " ON ONLY " : " ON ")
                 + tableName(found.table(), pretty)
                 + " USING "
                 + AccessMethods.nameOf(found.part())
@@ -321,7 +321,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
         if (PolicyFamily.isCondition(tree)) {
             return PolicyFamily.condition(tree, relationOid, this, pretty);
         }
-        TableDescriptor table = names.objects().table(relationOid);
+        TableDescriptor table = names.schema().table(relationOid);
         List<@Nullable String> shown = new ArrayList<>();
         for (Expression each :
                 ((Compound.Row) Parser.parseExpression("ROW(" + tree + ")")).elements()) {

@@ -7,16 +7,13 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Dependency;
 import io.quorate.sql.catalog.dependency.DependencyGraph;
 import io.quorate.sql.catalog.dependency.Derived;
-import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.CommentTarget;
-import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.stored.Sources;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.StringJoiner;
 
 /// pg_depend, which lists the [DependencyGraph], and pg_rewrite. pg_dump orders its output by them.
@@ -69,12 +66,12 @@ public final class DependFamily {
                             plpgsql.address(),
                             Reference.Type.MEMBER));
         }
-        rows.subjects().listedTables().forEach(listed -> edges.addAll(graph.of(asTable(listed))));
+        rows.subjects().tables().forEach(table -> edges.addAll(graph.of(table)));
         rows.subjects().select(schema::all, schema::object).stream()
                 .filter(object -> !(object instanceof TableDescriptor))
                 .forEach(object -> edges.addAll(graph.of(object)));
 
-        for (TableDescriptor table : rows.subjects().storedTables()) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             edges.addAll(
                     graph.toPrimaryKey(
                             table,
@@ -83,8 +80,8 @@ public final class DependFamily {
                                             && definitions.stored().reliesOnKey(query, table)));
         }
         for (Dependency edge : edges) {
-            CommentTarget from = listed(edge.from(), schema);
-            CommentTarget to = listed(edge.to(), schema);
+            CommentTarget from = listed(edge.from());
+            CommentTarget to = listed(edge.to());
             // pg_identify_object does not know operator classes.
             if (!from.equals(to)
                     && from.classOid() != Reference.OPERATOR_CLASS
@@ -101,27 +98,13 @@ public final class DependFamily {
         }
     }
 
-    /// Returns the descriptor that a table would have if its partitions did not share its storage.
-    private static TableDescriptor asTable(ListedTable listed) {
-        Inheritance inheritance = listed.inheritance();
-        for (Map.Entry<Long, ListedTable.Origin> each : listed.origins().entrySet()) {
-            inheritance = inheritance.withLink(each.getKey(), each.getValue().parent());
-        }
-        return listed.table().change().partitioning(null).inheritance(inheritance).build();
-    }
-
-    /// Translates an address to that of the system tables. There a default has an oid, and a partition in shared storage has
-    /// no row type.
-    private static CommentTarget listed(CommentTarget address, Schema schema) {
-        if (address.classOid() == Reference.DEFAULT) {
-            return new CommentTarget(
-                    Reference.DEFAULT, Oids.columnDefault(address.objectOid(), address.subId()), 0);
-        }
-        long element = address.objectOid() % TableDescriptor.ARRAY_OID_OFFSET;
-        return address.classOid() == CommentTarget.TYPE
-                        && schema.relation(element) != null
-                        && schema.rowType(element) == null
-                ? new CommentTarget(CommentTarget.RELATION, element, 0)
+    /// Translates an address to that of the system tables, where a default has an oid.
+    private static CommentTarget listed(CommentTarget address) {
+        return address.classOid() == Reference.DEFAULT
+                ? new CommentTarget(
+                        Reference.DEFAULT,
+                        Oids.columnDefault(address.objectOid(), address.subId()),
+                        0)
                 : address;
     }
 }

@@ -7,7 +7,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.builtin.InstalledClasses;
-import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Deferral;
@@ -71,8 +70,7 @@ public final class IndexFamily {
         contents.ofSchema(Schema.PG_CATALOG, "pg_opfamily", IndexFamily::families);
     }
 
-    private void indexes(Schema schema, ListedTable listed, RowSet rows) {
-        TableDescriptor table = listed.table();
+    private void indexes(Schema schema, TableDescriptor table, RowSet rows) {
         for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
             List<ColumnDescriptor> columns = columns(table, index);
             List<ColumnDescriptor> all = table.columnsOf(index);
@@ -231,14 +229,13 @@ public final class IndexFamily {
         rows.addTables(schema, this::tableConstraints);
     }
 
-    private void tableConstraints(Schema schema, ListedTable listed, RowSet rows) {
-        TableDescriptor table = listed.table();
+    private void tableConstraints(Schema schema, TableDescriptor table, RowSet rows) {
         for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
             String name = constraintName(index);
             if (name != null) {
                 List<ColumnDescriptor> columns = columns(table, index);
                 String type = index.isPrimaryKey() ? "p" : index.isExclusion() ? "x" : "u";
-                constraint(schema, rows, listed, index.oid(), name, type)
+                constraint(schema, rows, table, index.oid(), name, type)
                         .set("conindid", index.oid())
                         .set("condeferrable", index.deferral().isDeferrable())
                         .set("condeferred", index.deferral() == Deferral.INITIALLY_DEFERRED)
@@ -248,13 +245,9 @@ public final class IndexFamily {
             }
         }
         for (CheckDescriptor check : table.checks()) {
-            constraint(schema, rows, listed, check.oid(), check.name(), "c")
+            constraint(schema, rows, table, check.oid(), check.name(), "c")
                     .set("conkey", numbers(mentioned(table, check)))
-                    .set(
-                            "coninhcount",
-                            listed.part() == null
-                                    ? Hierarchy.parentsWithCheck(check.name(), table, schema)
-                                    : 1)
+                    .set("coninhcount", Hierarchy.parentsWithCheck(check.name(), table, schema))
                     .set("connoinherit", table.inheritance().noInherit().contains(check.oid()))
                     .set("conenforced", check.isEnforced())
                     .set("convalidated", check.validated())
@@ -263,7 +256,7 @@ public final class IndexFamily {
         for (NotNullDescriptor each : table.notNulls()) {
             int parents =
                     Hierarchy.notNullsAbove(table.columnOf(each).name(), table, schema).size();
-            constraint(schema, rows, listed, each.oid(), each.name(), "n")
+            constraint(schema, rows, table, each.oid(), each.name(), "n")
                     .set("conkey", numbersOf(List.of(each.columnId())))
                     .set("conislocal", each.isLocal() || parents == 0)
                     .set("coninhcount", parents)
@@ -272,21 +265,21 @@ public final class IndexFamily {
         }
         for (TriggerDescriptor trigger : table.triggers()) {
             if (trigger.constraint() != null) {
-                constraint(schema, rows, listed, trigger.oid(), trigger.name(), "t")
+                constraint(schema, rows, table, trigger.oid(), trigger.name(), "t")
                         .set("connoinherit", true)
                         .set("condeferrable", trigger.deferral().isDeferrable())
                         .set("condeferred", trigger.deferral() == Deferral.INITIALLY_DEFERRED);
             }
         }
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
-            foreignKey(schema, rows, listed, key);
+            foreignKey(schema, rows, table, key);
         }
     }
 
     private static void foreignKey(
-            Schema schema, RowSet rows, ListedTable listed, ForeignKeyDescriptor key) {
+            Schema schema, RowSet rows, TableDescriptor table, ForeignKeyDescriptor key) {
         RowSet.Row row =
-                constraint(schema, rows, listed, key.oid(), key.name(), "f")
+                constraint(schema, rows, table, key.oid(), key.name(), "f")
                         .set("convalidated", key.validated())
                         .set("conenforced", key.isEnforced())
                         .set("conindid", key.referencedIndex())
@@ -317,14 +310,13 @@ public final class IndexFamily {
     }
 
     private static RowSet.Row constraint(
-            Schema schema, RowSet rows, ListedTable listed, long oid, String name, String type) {
-        TableDescriptor table = listed.table();
-        ListedTable.Origin origin = listed.origins().get(oid);
+            Schema schema, RowSet rows, TableDescriptor table, long oid, String name, String type) {
+        long origin = table.inheritance().originOf(oid);
         return constraint(rows, Oids.schema(schema, table.schema()), oid, name, type)
                 .set("conrelid", table.oid())
-                .set("conislocal", origin == null)
-                .set("coninhcount", origin == null ? 0 : 1)
-                .set("conparentid", origin == null || type.equals("c") ? 0 : origin.parent());
+                .set("conislocal", origin == 0)
+                .set("coninhcount", origin == 0 ? 0 : 1)
+                .set("conparentid", type.equals("c") ? 0 : origin);
     }
 
     private static RowSet.Row constraint(

@@ -267,7 +267,7 @@ public final class ObjectIdentities {
                     ? view.columns().get(number - 1).name()
                     : null;
         }
-        TableDescriptor table = objects.table(oid);
+        TableDescriptor table = objects.schema().table(oid);
         return table == null
                 ? null
                 : table.visibleColumns().stream()

@@ -6,8 +6,6 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning;
@@ -25,11 +23,11 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,15 +42,15 @@ public final class PartitionFamily {
     }
 
     private static void parents(Schema schema, RowSet rows) {
-        for (ListedTable listed : rows.subjects().listedTables()) {
-            List<Long> parents = listed.inheritance().parents();
+        for (TableDescriptor table : rows.subjects().tables()) {
+            List<Long> parents = table.inheritance().parents();
             for (int i = 0; i < parents.size(); i++) {
-                parent(listed.table().oid(), parents.get(i), i + 1, rows);
+                parent(table.oid(), parents.get(i), i + 1, rows);
             }
-            for (IndexDescriptor index : listed.table().indexes()) {
-                ListedTable.Origin origin = listed.origins().get(index.oid());
-                if (origin != null) {
-                    parent(index.oid(), origin.parent(), 1, rows);
+            for (IndexDescriptor index : table.indexes()) {
+                long origin = table.inheritance().originOf(index.oid());
+                if (origin != 0) {
+                    parent(index.oid(), origin, 1, rows);
                 }
             }
         }
@@ -69,13 +67,15 @@ public final class PartitionFamily {
     /// The condition that the rows of a partition fit; null for what is none, or takes every row.
     public static @Nullable String constraint(Definitions definitions, long oid) {
         Schema schema = definitions.names().schema();
-        TableDescriptor table = storedTable(schema, oid);
+        TableDescriptor table = schema.table(oid);
+        if (table == null) {
+            return null;
+        }
         List<String> conditions = new ArrayList<>();
-        for (Placement placed = placementOf(schema, oid);
-                placed != null;
-                placed = placementOf(schema, placed.parent())) {
-            conditions.addFirst(
-                    condition(definitions, placed, Check.present(table, "it is a partition")));
+        for (TableDescriptor each = table;
+                each.inheritance().bound() instanceof Bound bound;
+                each = parentOf(each, schema)) {
+            conditions.addFirst(condition(definitions, parentOf(each, schema), bound, table));
         }
         conditions.removeIf(String::isEmpty);
         return conditions.isEmpty()
@@ -87,22 +87,19 @@ public final class PartitionFamily {
 
     /// Empty if the bound takes every row.
     private static String condition(
-            Definitions definitions, Placement placed, TableDescriptor table) {
-        Partitioning parts =
-                Check.present(
-                        partsOf(definitions.names().schema(), placed.parent()),
-                        "a part of something");
-        if (placed.bound() instanceof Bound.Hash hash) {
+            Definitions definitions, TableDescriptor parent, Bound bound, TableDescriptor table) {
+        Partitioning parts = Hierarchy.boundsBelow(parent, definitions.names().schema());
+        if (bound instanceof Bound.Hash hash) {
             return "satisfies_hash_partition('%d'::oid, %d, %d, %s)"
                     .formatted(
-                            placed.parent(),
+                            parent.oid(),
                             hash.modulus(),
                             hash.remainder(),
                             parts.keys().stream()
                                     .map(key -> definitions.expression(key, table, false))
                                     .collect(Collectors.joining(", ")));
         }
-        String condition = parts.conditionOf(placed.bound());
+        String condition = parts.conditionOf(bound);
         return condition.equals("true")
                 ? ""
                 : String.valueOf(
@@ -115,12 +112,11 @@ public final class PartitionFamily {
     }
 
     private static void partitioned(Schema schema, RowSet rows) {
-        for (ListedTable listed : rows.subjects().listedTables()) {
-            TableDescriptor table = listed.table();
-            Partitioning parts = partsOf(schema, table.oid());
-            if (parts == null) {
+        for (TableDescriptor table : rows.subjects().tables()) {
+            if (!table.isPartitioned()) {
                 continue;
             }
+            Partitioning parts = Hierarchy.boundsBelow(table, schema);
             Partition rest = parts.byDefault();
             Object[] numbers =
                     parts.keys().stream()
@@ -151,66 +147,28 @@ public final class PartitionFamily {
 
     /// As PARTITION BY has it: `RANGE (a, lower(b))`; null for what is not partitioned.
     public static @Nullable String keys(Definitions definitions, long oid) {
-        Schema schema = definitions.names().schema();
-        Inheritance.Key key = keyOf(schema, oid);
-        return key == null
+        TableDescriptor table = definitions.names().schema().table(oid);
+        return table == null || !(table.inheritance().key() instanceof Inheritance.Key key)
                 ? null
                 : key.keys().stream()
                         .map(sql ->
-                                Deparser.element(
-                                        definitions.stored().deparse(sql, storedTable(schema, oid)),
-                                        false))
+                                Deparser.element(definitions.stored().deparse(sql, table), false))
                         .collect(Collectors.joining(", ", key.strategy() + " (", ")"));
     }
 
-    private static @Nullable TableDescriptor storedTable(Schema schema, long oid) {
-        return schema.relation(oid) instanceof TablePart part ? part.table() : schema.table(oid);
-    }
-
-    private static Inheritance.@Nullable Key keyOf(Schema schema, long oid) {
-        TableDescriptor table = schema.table(oid);
-        if (table != null && table.isPartitioned()) {
-            return table.inheritance().key();
-        }
-        Partitioning parts = partsOf(schema, oid);
-        return parts == null ? null : new Inheritance.Key(parts.strategy(), parts.keys());
-    }
-
-    /// The key and the bounds of the partitions, in whichever form they are stored.
-    private static @Nullable Partitioning partsOf(Schema schema, long oid) {
-        return switch (schema.relation(oid)) {
-            case TablePart part -> part.partition().parts();
-            case TableDescriptor table ->
-                    table.isPartitioned()
-                            ? Hierarchy.boundsBelow(table, schema)
-                            : table.partitioning();
-            case null, default -> null;
-        };
-    }
-
-    private record Placement(long parent, Bound bound) {}
-
-    /// Null for what is no partition.
-    private static @Nullable Placement placementOf(Schema schema, long oid) {
-        return switch (schema.relation(oid)) {
-            case TablePart part -> new Placement(part.parent(), part.partition().bound());
-            case TableDescriptor table when table.inheritance().bound() != null ->
-                    new Placement(
-                            table.inheritance().parents().getFirst(),
-                            Objects.requireNonNull(table.inheritance().bound()));
-
-            case null, default -> null;
-        };
+    private static TableDescriptor parentOf(TableDescriptor partition, Schema schema) {
+        return Check.present(
+                schema.table(partition.inheritance().parents().getFirst()),
+                "a partition has a parent");
     }
 
     /// The partition itself, then what it is a part of, up to the table.
     public static List<Long> ancestors(Schema schema, long oid) {
-        List<TableDescriptor> tables = new ArrayList<>(schema.tablesWithParts());
-        if (schema.holderOf(oid) instanceof TableDescriptor table
-                && schema.partsOf(table).isEmpty()) {
-            tables.addAll(Hierarchy.lineage(table, schema));
-        }
-        Map<Long, Member> members = members(ListedTable.of(schema, tables));
+        Map<Long, Member> members =
+                members(
+                        schema.holderOf(oid) instanceof TableDescriptor table
+                                ? Hierarchy.lineage(table, schema)
+                                : List.of());
         List<Long> all = new ArrayList<>();
         for (Member next = members.get(oid); next != null; next = members.get(next.parent())) {
             all.add(next.oid());
@@ -221,7 +179,7 @@ public final class PartitionFamily {
     /// Records of `relid`, `parentrelid`, `isleaf` and `level`.
     public static Iterator<List<@Nullable TypedDatum>> tree(Schema schema, long oid) {
         List<List<@Nullable TypedDatum>> all = new ArrayList<>();
-        Map<Long, Member> members = members(ListedTable.all(schema));
+        Map<Long, Member> members = members(schema.tables());
         Map<Long, List<Member>> children =
                 members.values().stream().collect(Collectors.groupingBy(Member::parent));
         List<Member> open = members.containsKey(oid) ? List.of(members.get(oid)) : List.of();
@@ -251,11 +209,10 @@ public final class PartitionFamily {
     private record Member(long oid, long parent, boolean isLeaf) {}
 
     /// By oid.
-    private static Map<Long, Member> members(List<ListedTable> tables) {
+    private static Map<Long, Member> members(Collection<TableDescriptor> tables) {
         Map<Long, Member> members = new LinkedHashMap<>();
-        for (ListedTable listed : tables) {
-            TableDescriptor table = listed.table();
-            Inheritance inheritance = listed.inheritance();
+        for (TableDescriptor table : tables) {
+            Inheritance inheritance = table.inheritance();
             boolean isLeaf = inheritance.key() == null;
             if (!inheritance.isPartition() && isLeaf) {
                 continue;
@@ -267,11 +224,9 @@ public final class PartitionFamily {
                             inheritance.isPartition() ? inheritance.parents().getFirst() : 0,
                             isLeaf));
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
-                ListedTable.Origin origin = listed.origins().get(index.oid());
-                if (origin != null || !isLeaf) {
-                    members.put(
-                            index.oid(),
-                            new Member(index.oid(), origin == null ? 0 : origin.parent(), isLeaf));
+                long origin = inheritance.originOf(index.oid());
+                if (origin != 0 || !isLeaf) {
+                    members.put(index.oid(), new Member(index.oid(), origin, isLeaf));
                 }
             }
         }
@@ -286,15 +241,13 @@ public final class PartitionFamily {
     /// As FOR VALUES has it, in the reader's formats; null for what is no partition.
     static @Nullable String bound(long oid, Definitions definitions) {
         Schema schema = definitions.names().schema();
-        Placement placed = placementOf(schema, oid);
-        if (placed == null) {
+        TableDescriptor table = schema.table(oid);
+        if (table == null || !(table.inheritance().bound() instanceof Bound own)) {
             return null;
         }
-        List<String> keys =
-                Check.present(keyOf(schema, placed.parent()), "a part of something").keys();
-        TableDescriptor table = Check.present(storedTable(schema, oid), "it is a partition");
+        List<String> keys = parentOf(table, schema).inheritance().keys();
         return bound(
-                placed.bound(),
+                own,
                 (stored, key) -> {
                     SqlType type = definitions.stored().typeOf(keys.get(key), table);
                     Object value = Partitioning.value(type, stored);

@@ -29,7 +29,7 @@ public final class PolicyFamily {
     }
 
     private static void stored(Schema schema, RowSet rows) {
-        for (TableDescriptor table : rows.subjects().storedTables()) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             for (PolicyDescriptor policy : table.rowSecurity().policiesByOid()) {
                 rows.row()
                         .set("oid", policy.oid())
@@ -62,7 +62,7 @@ public final class PolicyFamily {
     }
 
     private static void listed(Schema schema, Definitions definitions, RowSet rows) {
-        for (TableDescriptor table : rows.subjects().storedTables()) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             for (PolicyDescriptor policy : table.rowSecurity().policiesByOid()) {
                 List<String> roles =
                         policy.roles().stream()

@@ -60,8 +60,7 @@ public final class TriggerFamily {
 
     static List<TableDescriptor> withTriggers(Subjects subjects) {
         return Stream.concat(
-                        subjects.storedTables().stream()
-                                .filter(table -> !table.triggers().isEmpty()),
+                        subjects.tables().stream().filter(table -> !table.triggers().isEmpty()),
                         subjects.views().stream()
                                 .filter(view -> !view.triggers().isEmpty())
                                 .map(ViewDescriptor::asTable))

@@ -92,13 +92,7 @@ public final class TypeFamily {
             }
             arrayType(schema, made, rows);
         }
-        rows.addTables(
-                schema,
-                (seen, listed, out) -> {
-                    if (listed.part() == null) {
-                        userType(seen, listed.table().rowType(), out);
-                    }
-                });
+        rows.addTables(schema, (seen, table, out) -> userType(seen, table.rowType(), out));
     }
 
     /// Adds the type and its array type.

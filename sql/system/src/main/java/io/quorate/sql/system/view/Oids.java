@@ -3,12 +3,10 @@ package io.quorate.sql.system.view;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.NamespaceDescriptor;
-import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.reference.Reference;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The oids of the objects that every database has, PostgreSQL's where it has them.
@@ -103,10 +101,8 @@ public final class Oids {
     }
 
     private static boolean hasMembers(NamespaceDescriptor namespace, Schema schema) {
-        return Stream.concat(
-                        schema.referrersOf(namespace, CatalogObject.InSchema.class).stream()
-                                .map(CatalogObject.InSchema::schema),
-                        schema.parts().stream().map(Relation::schema))
+        return schema.referrersOf(namespace, CatalogObject.InSchema.class).stream()
+                .map(CatalogObject.InSchema::schema)
                 .anyMatch(namespace.name()::equals);
     }
 

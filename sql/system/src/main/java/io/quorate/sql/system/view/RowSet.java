@@ -9,7 +9,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.Scan;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
-import io.quorate.sql.catalog.listing.ListedTable;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class RowSet {
     /// Adds the rows that describe one table. It reads nothing but its arguments and constants.
     @FunctionalInterface
     public interface OfTable {
-        void fill(Schema schema, ListedTable table, RowSet rows);
+        void fill(Schema schema, TableDescriptor table, RowSet rows);
     }
 
     /// Passes the rows that the reader may see to a scan.
@@ -114,10 +114,10 @@ public final class RowSet {
         return sink.admits(shape.positionOf(column), value);
     }
 
-    /// Adds the rows of the tables and partitions among the subjects.
+    /// Adds the rows of the tables among the subjects.
     public void addTables(Schema schema, OfTable content) {
-        for (ListedTable listed : subjects.listedTables()) {
-            addRelation(schema, listed.table(), seen -> content.fill(seen, listed, this));
+        for (TableDescriptor table : subjects.tables()) {
+            addRelation(schema, table, seen -> content.fill(seen, table, this));
         }
     }
 

@@ -45,10 +45,6 @@ final class SubjectSearch {
     /// Null if any object may have such a row.
     static @Nullable Subjects find(
             Schema schema, ViewKeys.Meaning meaning, SystemView.Search search) {
-        // Partitions in shared storage have derived oids and names, which no index holds.
-        if (!schema.objects().index().partitions().isEmpty()) {
-            return null;
-        }
         SubjectSearch found = new SubjectSearch(schema, search.schema());
         for (Object value : search.values()) {
             Cancellation.step();

@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.listing.ListedTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -50,17 +49,7 @@ public final class Subjects {
         return new Subjects(schema, sorted);
     }
 
-    /// The tables, each followed by its partitions in shared storage.
-    public List<ListedTable> listedTables() {
-        return ListedTable.of(schema, storedTables());
-    }
-
-    /// The descriptors of [#listedTables].
-    public List<TableDescriptor> tables() {
-        return listedTables().stream().map(ListedTable::table).toList();
-    }
-
-    public Collection<TableDescriptor> storedTables() {
+    public Collection<TableDescriptor> tables() {
         return among(schema.objects().tables());
     }
 

@@ -3,12 +3,16 @@ package io.quorate.tests.sim.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.Promise;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Client;
+import io.quorate.sql.ddl.upgrade.CatalogUpgrade;
 import io.quorate.sql.feed.PgOutputReader;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,11 +37,11 @@ final class ConvertedPartitionsTest {
         String published = client.query(PUBLISHED);
         Connection writer = scenario.connect(3);
         writer.run("BEGIN; INSERT INTO p VALUES (2, 0, 'c')");
-        Promise<String> conversion =
+        Promise<String> creation =
                 client.startBlocked(
                         "BEGIN; INSERT INTO low VALUES (3, 0, 'd'); CREATE TABLE rest PARTITION OF p DEFAULT; INSERT INTO rest VALUES (21, 0, 'e'); COMMIT");
         writer.run("COMMIT");
-        assertThat(scenario.promptly(conversion)).isEmpty();
+        assertThat(scenario.promptly(creation)).isEmpty();
         assertThat(writer.query(PUBLISHED)).isEqualTo(published);
 
         writer.run("ALTER PUBLICATION filtered SET (publish = 'insert, update, delete')");
@@ -104,14 +108,32 @@ final class ConvertedPartitionsTest {
                         "D p O[21, 1, c]");
     }
 
+    @Test
+    void changesFromBeforeTheConversionAreStreamedAndItsCopyIsNot() {
+        start("DELETE FROM p WHERE k = 11").run("DELETE FROM low");
+
+        assertThat(changes("everything"))
+                .containsExactly("D p K[11, NULL, NULL]", "D p K[1, NULL, NULL]");
+    }
+
     private Connection start() {
+        return start("SELECT");
+    }
+
+    private Connection start(String beforeConversion) {
         // The simulator's own collector ignores slots.
         scenario.cluster().collectNoGarbage();
         scenario.startWith("published-tree");
         scenario.upgrade();
-        Connection client = scenario.connect(2);
-        client.run("SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
-        return client;
+        scenario.logIn(
+                        2,
+                        QuorateSql.SUPERUSER,
+                        Map.of(CatalogUpgrade.SKIP_SETTING, "on"),
+                        Client.LOCAL)
+                .run(
+                        "SELECT pg_create_logical_replication_slot('s', 'pgoutput'); "
+                                + beforeConversion);
+        return scenario.connect(2);
     }
 
     private List<String> changes(String publication) {

@@ -2,15 +2,18 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Client;
+import io.quorate.sql.ddl.upgrade.CatalogUpgrade;
 import io.quorate.sql.script.OldData;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario.Connection;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Bodies in standard SQL meet the routines and partitions that older cluster versions stored.
+/// Bodies in standard SQL meet the routines that older cluster versions stored.
 final class BodyUpgradeTest {
     private final Scenario scenario = new Scenario();
 
@@ -36,12 +39,11 @@ final class BodyUpgradeTest {
     void aRestoredBodyIgnoresColumnsThatWereAddedMeanwhile() {
         scenario.followHistoryRetention();
         scenario.startWith("restored-bodies");
-        scenario.upgradeTo(new VersionRange(2, 4));
-        Connection old = scenario.connect(1);
+        scenario.upgrade();
+        Connection old = unconverted();
         old.run("ALTER SYSTEM SET history_retention = '1h'");
         old.run("DROP TABLE w; DROP FUNCTION f; ALTER TABLE t ADD wanted int DEFAULT 1");
         String restore = "FLASHBACK TABLE w TO BEFORE DROP RENAME TO x";
-        scenario.upgrade();
         scenario.connect(2).run(restore);
         assertThat(scenario.connect(3).query("INSERT INTO x DEFAULT VALUES RETURNING a"))
                 .isEqualTo("2");
@@ -51,14 +53,13 @@ final class BodyUpgradeTest {
     void aSchemaThatWasDroppedBeforeTheUpgradeReturnsAsACopy() {
         scenario.followHistoryRetention();
         scenario.startWith("restored-bodies");
-        scenario.upgradeTo(new VersionRange(2, 4));
-        Connection old = scenario.connect(1);
+        scenario.upgrade();
+        Connection old = unconverted();
         old.run("ALTER SYSTEM SET history_retention = '1h'");
         String copy =
                 "FLASHBACK SCHEMA s AS OF SYSTEM TIME %s RENAME TO u"
                         .formatted(old.query("SELECT txid_current()"));
         old.run("DROP SCHEMA s CASCADE");
-        scenario.upgrade();
         Connection client = scenario.connect(2);
         client.run(copy);
         assertThat(scenario.connect(3).query("SELECT u.f()")).isEqualTo("7");
@@ -83,15 +84,20 @@ final class BodyUpgradeTest {
     }
 
     @Test
-    void aBodyFollowsAPartitionOutOfItsParentsStorage() {
-        scenario.startWith("two-partitions");
+    void aTextBodyThatDoesNotBindIsKeptAsAQuotedOne() {
+        scenario.startWith("restored-bodies");
         scenario.upgrade();
+        unconverted().run("ALTER TABLE s.t RENAME TO away");
+
         Connection client = scenario.connect(2);
-        client.run(
-                "CREATE FUNCTION bump() RETURNS int BEGIN ATOMIC UPDATE p_0 SET n = n + 1 WHERE id = 2 RETURNING n + 5;END");
-        assertThat(client.query("SELECT bump()")).isEqualTo("6");
-        client.run("ADMIN UPGRADE PARTITIONS");
-        assertThat(client.query("SELECT bump()")).isEqualTo("7");
-        assertThat(client.query("ALTER TABLE p DROP n")).contains("2BP01");
+        assertThat(client.query("SELECT prosrc FROM pg_proc WHERE oid = 's.f'::regproc"))
+                .contains("FROM s.t");
+        assertThat(client.query("SELECT s.f()")).isEqualTo("ERROR 42P01");
+        assertThat(client.query("ALTER TABLE s.away RENAME TO t; SELECT s.f()")).isEqualTo("7");
+    }
+
+    private Connection unconverted() {
+        return scenario.logIn(
+                1, QuorateSql.SUPERUSER, Map.of(CatalogUpgrade.SKIP_SETTING, "on"), Client.LOCAL);
     }
 }

@@ -7,10 +7,13 @@ import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.ddl.upgrade.CatalogUpgrade;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario.Connection;
@@ -22,6 +25,7 @@ import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -61,13 +65,11 @@ final class NarrowColumnsTest {
                 CREATE ROLE keeper; ALTER TABLE made OWNER TO keeper, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY
                 """);
         old = withOldDescriptors();
-        scenario.world.runFor(Duration.ofSeconds(5));
         assertThat(types(old, "made")).isEqualTo(NARROW);
 
         scenario.upgrade();
         Connection client = scenario.connect(2);
         client.run("CREATE TABLE recent (a varchar(2))");
-        scenario.world.runFor(Duration.ofSeconds(20));
         for (String relation : List.of("made", "v", "m")) {
             assertThat(types(client, relation)).as(relation).isEqualTo(WIDE);
         }
@@ -158,13 +160,25 @@ final class NarrowColumnsTest {
                                                         .to(columns)
                                                         .set(TableDescriptor::modifiersChecked)
                                                         .to(false)
+                                                        // 0.3.0 created a table at version 2.
+                                                        .set(TableDescriptor::version)
+                                                        .to(
+                                                                table.name().equals("required")
+                                                                        ? 2
+                                                                        : table.version())
+                                                        .set(TableDescriptor::compatibleSince)
+                                                        .to(
+                                                                table.name().equals("required")
+                                                                        ? 2
+                                                                        : table.compatibleSince())
                                                         .build()));
                     }
                     raw.commit(Timestamp.MAX);
                     return true;
                 });
         scenario.upgradeTo(OLD);
-        return scenario.connect(1);
+        return scenario.logIn(
+                1, QuorateSql.SUPERUSER, Map.of(CatalogUpgrade.SKIP_SETTING, "on"), Client.LOCAL);
     }
 
     private static ColumnDescriptor narrowed(ColumnDescriptor column) {

@@ -6,7 +6,6 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TypeName;
 import java.util.ArrayList;
@@ -41,26 +40,6 @@ public final class Statements {
     public static Query selectColumns(List<String> columns, TableExpression table) {
         return select(
                 items(columns.stream().map(Expressions::column).toList()), List.of(table), null);
-    }
-
-    /// `SELECT columns FROM table ORDER BY 1`.
-    public static Query selectSorted(List<String> columns, TableExpression table) {
-        SortItem first =
-                new SortItem(
-                        Expressions.number(1),
-                        SortItem.Direction.DEFAULT,
-                        null,
-                        SortItem.Nulls.DEFAULT,
-                        NO_POSITION);
-        return new Query(
-                null,
-                selectColumns(columns, table).body(),
-                List.of(first),
-                null,
-                false,
-                null,
-                List.of(),
-                NO_POSITION);
     }
 
     /// `SELECT FROM (SELECT $1 AS column, …) AS alias WHERE condition`.

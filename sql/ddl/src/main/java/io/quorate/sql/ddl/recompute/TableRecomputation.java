@@ -1,10 +1,9 @@
-package io.quorate.sql.ddl.legacy;
+package io.quorate.sql.ddl.recompute;
 
 import static io.quorate.sql.catalog.upgrade.ComputedData.LAST_CORRECTION;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
-import io.quorate.common.version.Migration;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Computation;
@@ -17,7 +16,6 @@ import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.row.IndexRecords;
-import io.quorate.sql.stored.EarlierRebuilds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -36,7 +34,7 @@ import java.util.stream.Stream;
 /// A concurrent schema change may overwrite a result, which only repeats the work.
 final class TableRecomputation {
     private final SchemaManager schemas;
-    private final UpgradeSessions sessions;
+    private final YieldingSessions sessions;
     private final Schema schema;
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -53,7 +51,10 @@ final class TableRecomputation {
     }
 
     TableRecomputation(
-            SchemaManager schemas, UpgradeSessions sessions, TableDescriptor table, Schema schema) {
+            SchemaManager schemas,
+            YieldingSessions sessions,
+            TableDescriptor table,
+            Schema schema) {
         this.schemas = schemas;
         this.sessions = sessions;
         this.table = table;
@@ -61,9 +62,8 @@ final class TableRecomputation {
     }
 
     /// Whether the upgrade has work in a table, judging by its descriptor alone.
-    static boolean isNeeded(TableDescriptor table, int clusterVersion) {
+    static boolean isNeeded(TableDescriptor table) {
         return !table.computed().problems().isEmpty()
-                || !EarlierRebuilds.in(table, clusterVersion).isEmpty()
                 || !unchecked(table).isEmpty()
                 || !outdated(table).isEmpty()
                 || hasUncheckedRows(table);
@@ -104,7 +104,6 @@ final class TableRecomputation {
                 && !table.secondary().stream().allMatch(IndexDescriptor::isValid)) {
             return Outcome.BUSY;
         }
-        nameEarlierRebuilds();
         if (!unchecked(table).isEmpty()) {
             listOutdated();
         }
@@ -124,18 +123,6 @@ final class TableRecomputation {
                         outdated(table).stream().map(ComputedData.Entries::of).toList(),
                         problems));
         return outcome;
-    }
-
-    private void nameEarlierRebuilds() {
-        int version = schemas.env().clusterVersion();
-        List<IndexDescriptor> rebuilt = EarlierRebuilds.in(table, version);
-        if (!rebuilt.isEmpty()) {
-            examine(
-                            "checking indexes",
-                            check -> rebuilt.stream().filter(check::isUnsafeToRebuild).toList())
-                    .forEach(index -> warnings.add(Remedies.ofEarlierRebuild(table, index)));
-            store(table.computed().withIndexesVersion(version));
-        }
     }
 
     private void listOutdated() {
@@ -174,7 +161,7 @@ final class TableRecomputation {
                 rebuild(index);
             }
         } catch (QuorateException error) {
-            if (UpgradeSessions.isTransient(error)) {
+            if (YieldingSessions.isTransient(error)) {
                 putOff(index);
             } else {
                 problems.add(Remedies.ofFailedRebuild(table, index, error.code().sqlState()));
@@ -194,7 +181,9 @@ final class TableRecomputation {
             putOff(index);
             return;
         }
-        runJob(
+        sessions.runJob(
+                table,
+                schema,
                 "rebuilding an index",
                 () -> {
                     if (index.isExclusion()) {
@@ -215,7 +204,7 @@ final class TableRecomputation {
         String message =
                 "index %s differed from its table, and has been rebuilt"
                         .formatted(Remedies.nameOf(table, index));
-        Events.info(schemas.env(), "upgrade", ComputedDataUpgrade.inDatabase(schema, message));
+        Events.info(schemas.env(), "upgrade", ComputedDataJobs.inDatabase(schema, message));
     }
 
     private void putOff(IndexDescriptor index) {
@@ -227,7 +216,9 @@ final class TableRecomputation {
 
     private <T> List<T> examine(String phase, Function<ComputedDataCheck, List<T>> work) {
         List<T> found = new ArrayList<>();
-        runJob(
+        sessions.runJob(
+                table,
+                schema,
                 phase,
                 () ->
                         sessions.runSteps(
@@ -242,10 +233,6 @@ final class TableRecomputation {
                                                                         session,
                                                                         warnings::add))))));
         return found;
-    }
-
-    private void runJob(String phase, Runnable work) {
-        sessions.runJob(Migration.COMPUTED_DATA.subject(), table, schema, phase, work);
     }
 
     /// Stores a new record, and reports what is new in it. Takes no lock on the table.
@@ -266,7 +253,7 @@ final class TableRecomputation {
             Stream.concat(warnings.stream(), computed.problems().stream())
                     .filter(message -> !before.problems().contains(message))
                     .distinct()
-                    .map(message -> ComputedDataUpgrade.inDatabase(schema, message))
+                    .map(message -> ComputedDataJobs.inDatabase(schema, message))
                     .forEach(message -> Events.warning(schemas.env(), "upgrade", message));
         }
         warnings.clear();

@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.legacy;
+package io.quorate.sql.ddl.upgrade;
 
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;

@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.legacy;
+package io.quorate.sql.ddl.recompute;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -13,8 +13,6 @@ import io.quorate.sql.catalog.dependency.Computation.Kind;
 import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
-import io.quorate.sql.ddl.recompute.Recomputation;
-import io.quorate.sql.ddl.recompute.StoredRows;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.integrity.IndexComparison;
 import io.quorate.sql.parse.Parser;
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// A difference proves a corrected built-in only if built-ins alone decide the result. A user's
 /// function may have been replaced, or may read settings that only the application knows. The check
 /// passes on a warning for such a difference, and for an expression that fails.
-final class ComputedDataCheck {
+public final class ComputedDataCheck {
     private static final Set<String> COMPARISONS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
     private final TableDescriptor table;
@@ -46,7 +44,7 @@ final class ComputedDataCheck {
     private final Consumer<String> warnings;
 
     /// Throws SERIALIZATION_FAILURE if the table has changed.
-    ComputedDataCheck(TableDescriptor table, DdlSession session, Consumer<String> warnings) {
+    public ComputedDataCheck(TableDescriptor table, DdlSession session, Consumer<String> warnings) {
         this.table = table;
         this.session = session;
         this.warnings = warnings;
@@ -92,7 +90,7 @@ final class ComputedDataCheck {
 
     /// Returns whether a rebuild under default settings could give an index other keys than the
     /// application computes.
-    boolean isUnsafeToRebuild(IndexDescriptor index) {
+    public boolean isUnsafeToRebuild(IndexDescriptor index) {
         return dependsOnApplication(index) || (printsFloat(index) && !hasOldTextOfFloats(index));
     }
 

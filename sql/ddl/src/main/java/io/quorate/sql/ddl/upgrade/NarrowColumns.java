@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.legacy;
+package io.quorate.sql.ddl.upgrade;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.OutputColumn;
@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.backfill.TableRewrites;
-import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -26,6 +25,7 @@ import io.quorate.sql.type.encoding.KeyEncoding;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,15 +60,38 @@ final class NarrowColumns {
                         || table.visibleColumns().stream()
                                 .anyMatch(
                                         column -> column.notNull() || column.defaultSql() != null);
-        return table.hasPartitionKey()
+        return table.isPartitioned()
                 || !table.inheritance().parents().isEmpty()
                 || table.hasOriginalKey()
                 || (hasConstraintOrDefault && table.version() <= VERSION_AS_CREATED);
     }
 
-    /// Returns the candidates that are too narrow. Writers go on meanwhile.
-    static List<ColumnDescriptor> find(TableDescriptor table, DdlSession session) {
-        requireUnchanged(table, session);
+    /// Widens the columns of a table that are too narrow, with a warning.
+    static void run(TableDescriptor table, DdlSession session) {
+        if (candidates(table).isEmpty()) {
+            return;
+        }
+        List<ColumnDescriptor> narrow =
+                session.jobs()
+                        .run(
+                                PartitionUpgrade.jobOf("column types", table, session),
+                                _ -> find(table, session));
+        if (!narrow.isEmpty()) {
+            widen(table, narrow, session);
+            String oldTypes =
+                    narrow.stream()
+                            .map(each ->
+                                    "\"%s\" was %s".formatted(each.name(), each.type().format()))
+                            .collect(Collectors.joining(", "));
+            session.warn(
+                    "01000",
+                    "the column types of table \"%s.%s\" were too narrow and have been widened: %s"
+                            .formatted(table.schema(), table.name(), oldTypes));
+        }
+    }
+
+    /// Returns the candidates that are too narrow.
+    private static List<ColumnDescriptor> find(TableDescriptor table, DdlSession session) {
         if (table.query() != null) {
             return unguaranteed(table.visibleColumns(), table.query().definition(), session);
         }
@@ -95,8 +118,8 @@ final class NarrowColumns {
     }
 
     /// Removes the modifiers of these columns, also from the views and row types that have copied them.
-    static void widen(TableDescriptor table, List<ColumnDescriptor> narrow, DdlSession session) {
-        requireUnchanged(table, session);
+    private static void widen(
+            TableDescriptor table, List<ColumnDescriptor> narrow, DdlSession session) {
         SchemaTransaction changes = session.changes();
         changes.lock(DdlLock.ALTER, table);
         TableDescriptor before = TableChanges.current(changes, table);
@@ -162,12 +185,5 @@ final class NarrowColumns {
                 .mapToObj(columns::get)
                 .filter(column -> column.type().typmod() >= 0)
                 .toList();
-    }
-
-    private static void requireUnchanged(TableDescriptor table, DdlSession session) {
-        TableDescriptor now = session.changes().known().table(table.oid());
-        if (now == null || now.version() != table.version()) {
-            throw SchemaPin.schemaChanged();
-        }
     }
 }

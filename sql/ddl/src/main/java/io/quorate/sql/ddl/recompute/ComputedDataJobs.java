@@ -1,12 +1,12 @@
-package io.quorate.sql.ddl.legacy;
+package io.quorate.sql.ddl.recompute;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
-import io.quorate.common.version.Migration;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TableSelection;
 import io.quorate.sql.internal.job.JobSource;
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A table with a problem is examined again and again, so that the problem leaves the cluster's
 /// health once a user has mended it. A schema change of the table ends the pause in between.
-public final class ComputedDataUpgrade implements JobSource {
-    private static final Logger log = LoggerFactory.getLogger(ComputedDataUpgrade.class);
+public final class ComputedDataJobs implements JobSource {
+    private static final Logger log = LoggerFactory.getLogger(ComputedDataJobs.class);
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final long PAUSE_NANOS_MIN = 3 * SECOND_NANOS;
     private static final long RECHECK_NANOS_MIN = 30 * SECOND_NANOS;
@@ -40,9 +40,8 @@ public final class ComputedDataUpgrade implements JobSource {
 
     private final Env env;
     private final SchemaManager schemas;
-    private final UpgradeSessions sessions;
-    private final TableSelection unfinished =
-            new TableSelection(table -> TableRecomputation.isNeeded(table, Integer.MAX_VALUE));
+    private final YieldingSessions sessions;
+    private final TableSelection unfinished = new TableSelection(TableRecomputation::isNeeded);
 
     /// By the table's oid. Owned by the scheduler's thread.
     private final Map<Long, Schedule> schedules = new TreeMap<>();
@@ -66,7 +65,7 @@ public final class ComputedDataUpgrade implements JobSource {
         }
     }
 
-    public ComputedDataUpgrade(SchemaManager schemas, UpgradeSessions sessions) {
+    public ComputedDataJobs(SchemaManager schemas, YieldingSessions sessions) {
         this.env = schemas.env();
         this.schemas = schemas;
         this.sessions = sessions;
@@ -105,16 +104,16 @@ public final class ComputedDataUpgrade implements JobSource {
     @Override
     public List<Due> due() {
         Catalog catalog = schemas.leases().current();
-        if (catalog == null || !sessions.runHere() || !Migration.COMPUTED_DATA.isAllowed(env)) {
+        // Older nodes write old results until the version of the last correction.
+        if (catalog == null
+                || !sessions.runHere()
+                || env.clusterVersion() < ComputedData.LAST_CORRECTION) {
             return List.of();
         }
         long now = env.clock().nanos();
         schedules.keySet().removeIf(oid -> current(oid, catalog) == null);
         List<Map.Entry<Long, Schedule>> due = new ArrayList<>();
         for (TableDescriptor table : unfinished.in(catalog)) {
-            if (!TableRecomputation.isNeeded(table, env.clusterVersion())) {
-                continue;
-            }
             Schedule schedule =
                     schedules.computeIfAbsent(table.oid(), _ -> new Schedule(table, now));
             if (schedule.isDue(table, now)) {
@@ -125,7 +124,7 @@ public final class ComputedDataUpgrade implements JobSource {
                 .sorted(Comparator.comparingLong(each -> each.getValue().dueNanos - now))
                 .map(each ->
                         new Due(
-                                Migration.COMPUTED_DATA.subject() + " " + each.getKey(),
+                                "computed data " + each.getKey(),
                                 () -> run(each.getKey(), each.getValue())))
                 .toList();
     }
@@ -133,9 +132,7 @@ public final class ComputedDataUpgrade implements JobSource {
     /// Returns a table if the upgrade has work in it, and null otherwise.
     private @Nullable TableDescriptor current(long oid, Catalog catalog) {
         TableDescriptor table = catalog.table(oid);
-        return table != null && TableRecomputation.isNeeded(table, env.clusterVersion())
-                ? table
-                : null;
+        return table != null && TableRecomputation.isNeeded(table) ? table : null;
     }
 
     private void run(long oid, Schedule schedule) {
@@ -171,7 +168,7 @@ public final class ComputedDataUpgrade implements JobSource {
                     table.name(),
                     state,
                     error.message());
-            if (UpgradeSessions.isTransient(error)) {
+            if (YieldingSessions.isTransient(error)) {
                 outcome = TableRecomputation.Outcome.BUSY;
             } else {
                 // The message may quote a row, which an event must not.

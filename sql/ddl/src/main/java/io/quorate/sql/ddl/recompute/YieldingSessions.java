@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.legacy;
+package io.quorate.sql.ddl.recompute;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -23,13 +23,12 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/// Runs the upgrade's work on a table in sessions that yield to the application.
+/// Runs the work of [ComputedDataJobs] on a table in sessions that yield to the application.
 ///
 /// A session acts as the table's owner, because an expression may call a user's function. It never
 /// causes a deadlock error, and is cancelled once it has made another session wait for two seconds.
-public final class UpgradeSessions {
+public final class YieldingSessions {
     private static final long STALL_NANOS_MAX = 2_000_000_000L;
     private static final long WATCH_NANOS = 250_000_000L;
     private static final long OLD_TRANSACTION_MICROS = 1_000_000;
@@ -43,13 +42,10 @@ public final class UpgradeSessions {
     private final Jobs jobs;
     private final Engine engine;
 
-    /// What the upgrade needs of the SQL engine.
+    /// What the jobs need of the SQL engine.
     public interface Engine {
         /// The age of the oldest open transaction of a database; 0 if it has none.
         long oldestTransactionMicros(long database);
-
-        /// The size of a table with its indexes; null if a region does not answer.
-        @Nullable Long bytesOf(TableDescriptor table, Schema schema);
 
         /// Commits a schema change in a new session that has a short `lock_timeout`.
         ///
@@ -70,7 +66,7 @@ public final class UpgradeSessions {
                 Consumer<JobSession> steps);
     }
 
-    public UpgradeSessions(Env env, ClusterLocks locks, Jobs jobs, Engine engine) {
+    public YieldingSessions(Env env, ClusterLocks locks, Jobs jobs, Engine engine) {
         this.env = env;
         this.locks = locks;
         this.jobs = jobs;
@@ -78,11 +74,11 @@ public final class UpgradeSessions {
     }
 
     /// Whether the same work may succeed a little later.
-    static boolean isTransient(QuorateException error) {
+    public static boolean isTransient(QuorateException error) {
         return TRANSIENT.stream().anyMatch(error.code().sqlState()::startsWith);
     }
 
-    /// Whether this node runs the upgrade, which the host of the table locks does.
+    /// Whether this node runs the jobs, which the host of the table locks does.
     boolean runHere() {
         return locks.isHost();
     }
@@ -93,14 +89,9 @@ public final class UpgradeSessions {
         return engine.oldestTransactionMicros(schema.databaseOid()) >= OLD_TRANSACTION_MICROS;
     }
 
-    /// Returns the size of a table with its indexes; null if a region does not answer.
-    @Nullable Long bytesOf(TableDescriptor table, Schema schema) {
-        return engine.bytesOf(table, schema);
-    }
-
     /// Runs work as a job, which operators can see and cancel.
-    void runJob(String subject, TableDescriptor table, Schema schema, String phase, Runnable work) {
-        String description = subject + " of " + table.schema() + "." + table.name();
+    void runJob(TableDescriptor table, Schema schema, String phase, Runnable work) {
+        String description = "computed data of " + table.schema() + "." + table.name();
         jobs.run(
                 new JobSpec(JobSpec.Kind.CONVERSION, description, schema.databaseOid(), 0),
                 job -> {

@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.legacy;
+package io.quorate.sql.ddl.recompute;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.bind.DefinitionBinder;
@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 
 /// Describes what no longer fits in a table, with the statements that list or mend it. A description
 /// quotes no row. Its statements stand between backticks, work under any search path, and delete no row.
-final class Remedies {
+public final class Remedies {
     private final TableDescriptor table;
     private final DdlSession session;
     private final DefinitionBinder definitions;
@@ -87,7 +87,7 @@ final class Remedies {
         return ofDoubt("differs from what default settings give, and stays as it is", table, index);
     }
 
-    static String ofEarlierRebuild(TableDescriptor table, IndexDescriptor index) {
+    public static String ofEarlierRebuild(TableDescriptor table, IndexDescriptor index) {
         return ofDoubt(
                 "may have been rebuilt under default settings by the upgrade to 0.6.0",
                 table,
@@ -152,7 +152,7 @@ final class Remedies {
 
     /// Returns the table as the source of its own rows.
     private String rows() {
-        return (table.partitioning() == null ? "ONLY " : "") + nameOf(table);
+        return "ONLY " + nameOf(table);
     }
 
     static String nameOf(TableDescriptor table, IndexDescriptor index) {

@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl;
+package io.quorate.sql.ddl.upgrade;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.DefinitionBinder;
@@ -20,11 +20,13 @@ import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.recompute.Recomputation;
+import io.quorate.sql.ddl.recompute.Staleness;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.TableChanges;
+import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
@@ -44,28 +46,23 @@ import java.util.function.Predicate;
 /// does not bind is reported and stays as it is.
 public final class DefinitionUpgrade {
 
-    private final SchemaManager manager;
     private final DdlSession session;
     private final SchemaTransaction changes;
     private final Set<String> warnings = new LinkedHashSet<>();
 
-    public DefinitionUpgrade(SchemaManager manager, DdlSession session) {
-        this.manager = manager;
+    public DefinitionUpgrade(DdlSession session) {
         this.session = session;
         this.changes = session.changes();
     }
 
-    public static boolean isNeeded(Schema schema) {
+    static boolean isNeeded(Schema schema) {
         return Derived.all(schema).stream().anyMatch(view -> !view.query().isBound())
                 || schema.tables().stream()
                         .anyMatch(table ->
                                 hasUnbound(table.checks())
                                         || table.columns().stream()
                                                 .anyMatch(column ->
-                                                        UnboundText.isMarked(column.defaultSql()))
-                                        || (table.partitioning() != null
-                                                && table.partitioning().allKeys().stream()
-                                                        .anyMatch(UnboundText::isMarked)))
+                                                        UnboundText.isMarked(column.defaultSql())))
                 || schema.types().stream()
                         .anyMatch(type ->
                                 type instanceof DomainType domain
@@ -100,6 +97,21 @@ public final class DefinitionUpgrade {
                 changes.put(view.withQuery(bound(view.query(), view)));
             }
         }
+        report();
+        RowTypeUsers.update(known, session);
+        if (changes.known() != known) {
+            Recomputation.run(Staleness.ofStatement(known, session), session);
+        }
+    }
+
+    /// Binds the text of a table whose indexes are about to be built anew.
+    TableDescriptor withBoundText(TableDescriptor table) {
+        TableDescriptor bound = bound(table);
+        report();
+        return bound;
+    }
+
+    private void report() {
         warnings.forEach(warning -> session.notice("01000", warning));
     }
 
@@ -261,7 +273,7 @@ public final class DefinitionUpgrade {
                                                     || type.kind() == TypeKind.ENUM
                                                     || type.kind() == TypeKind.OID))) {
                 try {
-                    IndexDescriptor rebuilt = index.withStorage(manager.newId(), 1);
+                    IndexDescriptor rebuilt = index.withStorage(changes.newId(), 1);
                     new Backfill(session).index(bound, rebuilt);
                     kept = rebuilt;
                 } catch (QuorateException error) {

@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.legacy;
+package io.quorate.sql.ddl.upgrade;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.PersistentTreeMap;
