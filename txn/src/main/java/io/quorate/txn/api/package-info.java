@@ -1,4 +1,4 @@
-/// Transactions over the whole key space, as SQL uses them.
+/// The options of transactions, and the interfaces of deadlock detection, loads and garbage collection.
 @NullMarked
 package io.quorate.txn.api;
 

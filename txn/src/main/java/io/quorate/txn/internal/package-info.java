@@ -1,4 +1,4 @@
-/// Types that other modules use, and that are not promised to programs.
+/// Transactions, their statements and their manager, as the SQL engine uses them.
 @NullMarked
 package io.quorate.txn.internal;
 
