@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Sessions of one engine in this process.
 public final class QuorateSource implements Answer.Source {
     private final Session session;
+    private @Nullable LoneNode ownNode;
 
     public QuorateSource(QuorateSql engine) {
         session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
@@ -30,9 +31,12 @@ public final class QuorateSource implements Answer.Source {
         return source;
     }
 
-    /// An engine over an empty database.
+    /// An engine over an empty database, which stops when the source is closed.
     public static QuorateSource overNothing() {
-        return new QuorateSource(new LoneNode().engine());
+        LoneNode node = new LoneNode();
+        QuorateSource source = new QuorateSource(node.engine());
+        source.ownNode = node;
+        return source;
     }
 
     @Override
@@ -88,5 +92,8 @@ public final class QuorateSource implements Answer.Source {
     @Override
     public void close() {
         session.close();
+        if (ownNode != null) {
+            ownNode.close();
+        }
     }
 }

@@ -61,9 +61,12 @@ class CorrelatedQueriesTest {
     private static String compare(long seed, Answer.Source postgres, Set<String> reached) {
         LoneNode node = seed % 3 == 2 ? LoneNode.fromDisk(CRAMPED_ROW_BYTES) : new LoneNode();
         Statistics statistics = seed % 2 == 0 ? Statistics.ANALYZED : _ -> 5_000;
-        try (Answer.Source quorate =
-                new QuorateSource(
-                        node.engine(new Planner(statistics, EnumSet.allOf(PlannerRule.class))))) {
+        try (node;
+                Answer.Source quorate =
+                        new QuorateSource(
+                                node.engine(
+                                        new Planner(
+                                                statistics, EnumSet.allOf(PlannerRule.class))))) {
             Comparison comparison = new Comparison(postgres, quorate);
             comparison.prepare("DROP TABLE IF EXISTS heap, keyed, pairs, indexed, nothing");
             SampleTables.statements(seed).forEach(comparison::prepare);

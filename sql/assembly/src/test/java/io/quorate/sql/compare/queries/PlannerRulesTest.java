@@ -67,8 +67,9 @@ class PlannerRulesTest {
                         .map(SampleTables.Table::name)
                         .filter(table -> SampleTables.isPartitioned(seed, table))
                         .toList();
-        try (RuleRotation rotation =
-                new RuleRotation(node, seed % 2 == 0 ? Statistics.ANALYZED : invented)) {
+        try (node;
+                RuleRotation rotation =
+                        new RuleRotation(node, seed % 2 == 0 ? Statistics.ANALYZED : invented)) {
             if (Tier.isLong() || seed != DEFAULT_SEED) {
                 // A rare query has billions of intermediate rows unless its subqueries run in
                 // PostgreSQL's order.

@@ -32,6 +32,8 @@ class RowCostTest {
 
     @Test
     void aMultiRowInsertBindsEachDefaultAndDomainOnce() {
+        // Row locks would add the region's allocations, which happen on this thread.
+        Statements.run(session, "SET transaction_mode = optimistic");
         Statements.run(
                 session,
                 """
