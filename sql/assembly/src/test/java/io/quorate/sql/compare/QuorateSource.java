@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.CatalogReload;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
@@ -17,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Sessions of one engine in this process.
 public final class QuorateSource implements Answer.Source {
+    private final QuorateSql engine;
     private final Session session;
     private @Nullable LoneNode ownNode;
 
     public QuorateSource(QuorateSql engine) {
+        this.engine = engine;
         session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
     }
 
@@ -41,6 +44,8 @@ public final class QuorateSource implements Answer.Source {
 
     @Override
     public Answer ask(String sql) {
+        // Another engine of the node may have changed the schema.
+        CatalogReload.run(engine);
         return session.attend(() -> answer(sql));
     }
 

@@ -117,7 +117,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, Network, Au
         return new CatalogFollower(transactions);
     }
 
-    /// Engines of one node share its data.
+    /// Engines of one node share its data, but neither table locks nor news of schema changes.
     public QuorateSql engine(Planner planner) {
         return engine(this, planner);
     }
