@@ -6,6 +6,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.labs.timeline.Timeline;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.internal.RegionCall;
@@ -146,7 +147,10 @@ final class ContentionLab implements Tap {
                         now,
                         write.ttlMillis(),
                         write.onePhase(),
-                        write.maxCommit()));
+                        write.maxCommit(),
+                        CommitProtocol.TWO_PHASE,
+                        List.of(),
+                        0));
     }
 
     private static int increment(LabClient client) {

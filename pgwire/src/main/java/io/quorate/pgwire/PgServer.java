@@ -51,23 +51,9 @@ public final class PgServer implements AutoCloseable {
 
     /// Binds to the address (port 0: any) and begins to accept. Throws
     /// [java.net.BindException] when the port is taken.
-    public static <E extends SqlEngine & LoginPath.Source> PgServer start(
-            Env env, E engine, InetSocketAddress address) {
-        return start(env, engine, address, null);
-    }
-
+    ///
     /// @param tls null to offer none
-    public static <E extends SqlEngine & LoginPath.Source> PgServer start(
-            Env env, E engine, InetSocketAddress address, @Nullable ClientTls tls) {
-        return start(env, engine, address, tls, Integer.MAX_VALUE);
-    }
-
     /// @param socketsMax client sockets in any state, more than `max_connections`
-    public static <E extends SqlEngine & LoginPath.Source> PgServer start(
-            Env env, E engine, InetSocketAddress address, @Nullable ClientTls tls, int socketsMax) {
-        return start(env, engine, address, tls, socketsMax, List.of());
-    }
-
     /// @param proxies the IP addresses and CIDR ranges whose connections begin with a PROXY header
     public static <E extends SqlEngine & LoginPath.Source> PgServer start(
             Env env,

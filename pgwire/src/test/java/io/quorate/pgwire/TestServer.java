@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /// Starts a [PgServer] over an empty in-memory database, on a free port.
@@ -28,7 +29,12 @@ final class TestServer {
                             throw new AssertionError(reason, cause);
                         });
         return PgServer.start(
-                env, node.engine(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                env,
+                node.engine(),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                null,
+                Integer.MAX_VALUE,
+                List.of());
     }
 
     static WireClient connect(int port, Map<String, String> login) throws IOException {

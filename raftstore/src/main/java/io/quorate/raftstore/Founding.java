@@ -9,7 +9,6 @@ import io.quorate.raftstore.founding.ClusterEnv;
 import io.quorate.raftstore.founding.Founder;
 import io.quorate.raftstore.founding.Question;
 import java.util.List;
-import java.util.function.IntSupplier;
 
 /// A node's place in its cluster: found, or founded together with the others, before the node opens
 /// anything. Why nothing can go wrong with it is said in [io.quorate.raftstore.founding].
@@ -20,29 +19,17 @@ import java.util.function.IntSupplier;
 public record Founding(Env env, List<NodeId> firstVoters) {
     /// Waits until the cluster is founded. Other nodes are answered from now on.
     ///
-    /// @param nodes all nodes of the cluster, this one too
+    /// @param directory names all nodes, and supplies [Env#clusterVersion]. A node with a replicated
+    ///     map knows that its cluster exists, so it never founds one
     /// @param votersMax with how many voters the first groups are born; 0 if this node must not found a cluster
-    public static Founding await(Env env, List<NodeId> nodes, int votersMax) {
-        return await(env, nodes, votersMax, env::clusterVersion);
-    }
-
-    /// As [#await(Env, List, int)], among the directory's members. A node with a replicated map knows that its cluster
-    /// exists, so it never founds one, however many of the nodes that it reaches are empty. The directory supplies
-    /// [Env#clusterVersion].
     public static Founding await(Env env, NodeDirectory directory, int votersMax) {
-        return await(
-                env,
-                directory.members(),
-                directory.map().isReplicated() ? 0 : votersMax,
-                () -> directory.map().version());
-    }
-
-    private static Founding await(Env env, List<NodeId> nodes, int votersMax, IntSupplier version) {
+        List<NodeId> nodes = directory.members();
+        int voters = directory.map().isReplicated() ? 0 : votersMax;
         Archive archive = new Archive(env, nodes);
         env.network().serve(Question.SERVICE, (_, question) -> archive.answer(question));
-        Charter charter = new Founder(env, nodes, votersMax, archive).find();
+        Charter charter = new Founder(env, nodes, voters, archive).find();
         return new Founding(
-                ClusterEnv.of(env, charter, version),
+                ClusterEnv.of(env, charter, () -> directory.map().version()),
                 charter.firstVoters(env.node(), archive.disk()));
     }
 }

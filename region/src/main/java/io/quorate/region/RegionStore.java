@@ -129,17 +129,6 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
     private final Components components = new Components();
 
-    /// A store in which no programs run.
-    public RegionStore(
-            Env env,
-            RaftStore groups,
-            StorageEngine engine,
-            TimestampOracle oracle,
-            RegionStoreOptions options,
-            RegionFaults faults) {
-        this(env, groups, engine, oracle, options, faults, RowPrograms.NONE);
-    }
-
     /// @param programs what readers may have run where the rows are
     public RegionStore(
             Env env,

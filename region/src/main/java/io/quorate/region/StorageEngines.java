@@ -1,7 +1,6 @@
 package io.quorate.region;
 
 import io.quorate.common.env.Env;
-import io.quorate.common.env.NodeId;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.engine.EngineDirectory;
 import io.quorate.region.engine.RocksEngine;
@@ -14,28 +13,12 @@ import java.util.function.Supplier;
 public final class StorageEngines {
     private StorageEngines() {}
 
-    /// The engine of production, on a directory of its own. Throws
+    /// Opens the engine of production, on a directory of its own. Throws
     /// [io.quorate.common.error.QuorateException] if the data is of a newer format or in use.
     ///
-    /// @param cacheBytes memory for what was read; 256 MiB are added for what is not flushed
-    public static StorageEngine rocks(Path directory, long cacheBytes) {
-        return rocksWithin(directory, cacheBytes + (256L << 20));
-    }
-
-    /// As [#rocks], with one budget for the block cache and the memtables.
+    /// @param memoryBytes for the block cache and the memtables together
     public static StorageEngine rocksWithin(Path directory, long memoryBytes) {
         return RocksEngine.open(directory, memoryBytes);
-    }
-
-    /// @param openFilesMax how many files it keeps open
-    public static StorageEngine rocksWithin(Path directory, long memoryBytes, int openFilesMax) {
-        return RocksEngine.open(directory, memoryBytes, openFilesMax);
-    }
-
-    /// Opens the engine of a node, which compacts at other times than the nodes with the next ids.
-    public static StorageEngine rocksWithin(
-            Path directory, long memoryBytes, int openFilesMax, NodeId node) {
-        return RocksEngine.open(directory, memoryBytes, openFilesMax, node);
     }
 
     /// Opens the engine of a running node, which also keeps slow reads off the node's carriers.

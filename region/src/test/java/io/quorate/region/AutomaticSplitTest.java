@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
@@ -219,7 +220,10 @@ class AutomaticSplitTest {
                                 Timestamp.ZERO,
                                 3_000,
                                 true,
-                                Timestamp.MAX));
+                                Timestamp.MAX,
+                                CommitProtocol.TWO_PHASE,
+                                List.of(),
+                                0));
     }
 
     private void send(ByteSlice key, Function<RegionHeader, RegionRequest> request) {

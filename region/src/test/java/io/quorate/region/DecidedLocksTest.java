@@ -212,7 +212,8 @@ class DecidedLocksTest {
                                     onePhase,
                                     Timestamp.MAX,
                                     CommitProtocol.ASYNC,
-                                    keys.subList(1, keys.size())));
+                                    keys.subList(1, keys.size()),
+                                    0));
             if (!onePhase && reply instanceof RegionReply.Prewritten done && done.error() == null) {
                 open.add(new Prewritten(start, keys, done.minCommit()));
             }
@@ -274,7 +275,7 @@ class DecidedLocksTest {
                         List.of(new Mutation(LockKind.PUT, key(key), value, false, true, start)),
                         random.nextBoolean());
             }
-            note(new RegionRequest.PessimisticRollback(header, keys, start, Timestamp.MAX));
+            note(new RegionRequest.PessimisticRollback(header, keys, start, Timestamp.MAX, null));
         }
 
         private void readAll() {

@@ -6,6 +6,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.testing.DefaultTier;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
@@ -52,10 +53,22 @@ class KeptRowsTest extends ReshapedStores {
                         key("x"),
                         header ->
                                 new RegionRequest.PessimisticLock(
-                                        header, keys, key("x"), start, start, 20_000, 0, false,
-                                        false, true));
+                                        header,
+                                        keys,
+                                        key("x"),
+                                        start,
+                                        start,
+                                        20_000,
+                                        0,
+                                        false,
+                                        false,
+                                        true,
+                                        RowLock.UPDATE,
+                                        null));
         assertThat(((RegionReply.Locked) locked).values()).containsExactly(key("old"), key("old"));
-        send(key("x"), header -> new RegionRequest.PessimisticRollback(header, keys, start, start));
+        send(
+                key("x"),
+                header -> new RegionRequest.PessimisticRollback(header, keys, start, start, null));
     }
 
     private List<ByteSlice> valuesAt(Timestamp read) {

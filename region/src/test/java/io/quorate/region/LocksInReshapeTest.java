@@ -9,6 +9,7 @@ import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.testing.DefaultTier;
 import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
@@ -105,7 +106,18 @@ class LocksInReshapeTest extends ReshapedStores {
     private static RegionRequest lockAll(
             RegionHeader header, List<ByteSlice> keys, Timestamp start) {
         return new RegionRequest.PessimisticLock(
-                header, keys, keys.getFirst(), start, start, 20_000, 0, false, false, false);
+                header,
+                keys,
+                keys.getFirst(),
+                start,
+                start,
+                20_000,
+                0,
+                false,
+                false,
+                false,
+                RowLock.UPDATE,
+                null);
     }
 
     /// Locks a new long key every five milliseconds, and returns those keys.

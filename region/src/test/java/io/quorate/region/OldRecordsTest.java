@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
@@ -117,7 +118,10 @@ class OldRecordsTest extends ReshapedStores {
                                 Timestamp.ZERO,
                                 3_000,
                                 false,
-                                Timestamp.MAX));
+                                Timestamp.MAX,
+                                CommitProtocol.TWO_PHASE,
+                                List.of(),
+                                0));
         Timestamp commit = cluster.oracle().next();
         send(key("x"), header -> new RegionRequest.Commit(header, keys, start, commit));
         assertThat(cluster.counted("quorate_region_ingested_pages_total")).isEqualTo(2);

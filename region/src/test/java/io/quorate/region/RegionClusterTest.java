@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
@@ -20,6 +21,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.cache.CachedRows;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
@@ -211,7 +213,10 @@ class RegionClusterTest {
                                             Timestamp.ZERO,
                                             3_000,
                                             false,
-                                            Timestamp.MAX)));
+                                            Timestamp.MAX,
+                                            CommitProtocol.TWO_PHASE,
+                                            List.of(),
+                                            0)));
             Timestamp other = cluster.oracle().next();
             answer(
                     send(
@@ -504,7 +509,9 @@ class RegionClusterTest {
                     cluster,
                     ONE,
                     "a",
-                    h -> new RegionRequest.PessimisticRollback(h, List.of(key("a")), first, first));
+                    h ->
+                            new RegionRequest.PessimisticRollback(
+                                    h, List.of(key("a")), first, first, null));
             assertThat(cluster.world().runUntil(() -> waiting[0] != null, Duration.ofMillis(500)))
                     .isTrue();
             assertThat(waiting[0]).isEqualTo(new RegionReply.Locked(null, List.of(), second));
@@ -542,7 +549,9 @@ class RegionClusterTest {
                     cluster,
                     ONE,
                     "m",
-                    h -> new RegionRequest.PessimisticRollback(h, List.of(key("m")), first, first));
+                    h ->
+                            new RegionRequest.PessimisticRollback(
+                                    h, List.of(key("m")), first, first, null));
             assertThat(cluster.world().runUntil(() -> waiting[0] != null, Duration.ofSeconds(2)))
                     .isTrue();
             assertThat(waiting[0]).isEqualTo(new RegionReply.Locked(null, List.of(), second));
@@ -665,7 +674,7 @@ class RegionClusterTest {
                     cluster,
                     ONE,
                     "a",
-                    h -> new RegionRequest.PessimisticRollback(h, keys, locked, locked));
+                    h -> new RegionRequest.PessimisticRollback(h, keys, locked, locked, null));
             RegionReply reply = answer(send(cluster, ONE, "a", onePhase("a", "1", start)));
             assertThat(reply)
                     .isInstanceOfSatisfying(
@@ -809,7 +818,9 @@ class RegionClusterTest {
                 waitMillis,
                 false,
                 false,
-                false);
+                false,
+                RowLock.UPDATE,
+                null);
     }
 
     private static Function<RegionHeader, RegionRequest> onePhase(
@@ -834,7 +845,10 @@ class RegionClusterTest {
                 Timestamp.ZERO,
                 3_000,
                 onePhase,
-                Timestamp.MAX);
+                Timestamp.MAX,
+                CommitProtocol.TWO_PHASE,
+                List.of(),
+                0);
     }
 
     private static SendResult send(

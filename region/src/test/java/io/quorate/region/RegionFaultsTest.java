@@ -6,6 +6,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.SnapshotConfig;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
@@ -232,7 +233,10 @@ class RegionFaultsTest {
                                     Timestamp.ZERO,
                                     3_000,
                                     true,
-                                    Timestamp.MAX));
+                                    Timestamp.MAX,
+                                    CommitProtocol.TWO_PHASE,
+                                    List.of(),
+                                    0));
         }
 
         private @Nullable Integer read(ByteSlice key, Timestamp at) {

@@ -19,6 +19,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.sim.SimWorld;
@@ -34,7 +35,17 @@ class RegionRouterTest {
     private static final ByteSlice KEY = ByteSlice.utf8("a");
     private static final Timestamp START = new Timestamp(2);
     private static final LockInfo LOCK =
-            new LockInfo(KEY, LockKind.PESSIMISTIC, START, KEY, 1, START, START);
+            new LockInfo(
+                    KEY,
+                    LockKind.PESSIMISTIC,
+                    START,
+                    KEY,
+                    1,
+                    START,
+                    START,
+                    RowLock.of(LockKind.PESSIMISTIC),
+                    CommitProtocol.TWO_PHASE,
+                    List.of());
     private static final RegionDescriptor REGION =
             new RegionDescriptor(
                     new RegionId(2), new RegionEpoch(1, 1), KeyRange.ALL, List.of(NODE));
@@ -91,7 +102,8 @@ class RegionRouterTest {
                 onePhase,
                 Timestamp.MAX,
                 protocol,
-                List.of());
+                List.of(),
+                0);
     }
 
     private static RegionReply refused(KeyError error) {

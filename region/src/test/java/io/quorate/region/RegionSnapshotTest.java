@@ -11,6 +11,7 @@ import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.SnapshotConfig;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
@@ -348,7 +349,10 @@ class RegionSnapshotTest {
                                         Timestamp.ZERO,
                                         3_000,
                                         true,
-                                        Timestamp.MAX));
+                                        Timestamp.MAX,
+                                        CommitProtocol.TWO_PHASE,
+                                        List.of(),
+                                        0));
         assertThat(result).isInstanceOf(SendResult.Answered.class);
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.SnapshotConfig;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.MergePolicy;
@@ -21,6 +22,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
@@ -220,7 +222,17 @@ abstract class ReshapedStores {
 
     static RegionRequest prewrite(RegionHeader header, Mutation put, Timestamp start) {
         return new RegionRequest.Prewrite(
-                header, List.of(put), put.key(), start, Timestamp.ZERO, 3_000, true, Timestamp.MAX);
+                header,
+                List.of(put),
+                put.key(),
+                start,
+                Timestamp.ZERO,
+                3_000,
+                true,
+                Timestamp.MAX,
+                CommitProtocol.TWO_PHASE,
+                List.of(),
+                0);
     }
 
     static RegionRequest get(RegionHeader header, String key, Timestamp read) {
@@ -229,7 +241,18 @@ abstract class ReshapedStores {
 
     static RegionRequest lock(RegionHeader header, String key, Timestamp start) {
         return new RegionRequest.PessimisticLock(
-                header, List.of(key(key)), key(key), start, start, 20_000, 0, false, false, false);
+                header,
+                List.of(key(key)),
+                key(key),
+                start,
+                start,
+                20_000,
+                0,
+                false,
+                false,
+                false,
+                RowLock.UPDATE,
+                null);
     }
 
     static ByteSlice key(String text) {

@@ -28,7 +28,6 @@ public final class SimDisk implements Disk {
     private SimFolder root = new SimFolder();
     private double syncFailureProbability;
     private long bytesMax = Long.MAX_VALUE;
-    private int failedSyncs;
 
     /// Counts crashes; a file opened before the last one is dead.
     private int life;
@@ -103,11 +102,6 @@ public final class SimDisk implements Disk {
     /// From now on a sync fails with that probability.
     public void failSyncs(double probability) {
         syncFailureProbability = probability;
-    }
-
-    /// How many syncs failed so far.
-    public int failedSyncs() {
-        return failedSyncs;
     }
 
     /// From now on files have at most that many bytes together.
@@ -374,7 +368,6 @@ public final class SimDisk implements Disk {
         void finishSync(long mark) throws IOException {
             requireOpen();
             if (syncFailureProbability > 0 && random.chance(syncFailureProbability)) {
-                failedSyncs++;
                 file.failSyncTo(mark, random);
                 throw new IOException("Input/output error: " + path);
             }

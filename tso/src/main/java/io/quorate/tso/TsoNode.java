@@ -30,19 +30,12 @@ public final class TsoNode {
     /// Opens the replica and begins to serve. Throws where the saved state is damaged.
     ///
     /// @param firstVoters as of [RaftStore#openOrJoin]
-    /// @param nodes all nodes of the cluster, whether or not they have a part in the oracle
-    public TsoNode(Env env, RaftStore store, List<NodeId> firstVoters, List<NodeId> nodes) {
-        this(env, store, firstVoters, NodeDirectory.inMemory(env.node(), nodes));
-    }
-
-    /// For a cluster whose nodes change.
-    ///
     /// @param directory told of each change of the cluster map
     public TsoNode(Env env, RaftStore store, List<NodeId> firstVoters, NodeDirectory directory) {
         this(env, store, firstVoters, directory, _ -> {});
     }
 
-    /// Also passes the replicated claims to the guard. Not a stable API.
+    /// Also passes the replicated claims to the guard.
     public TsoNode(
             Env env,
             RaftStore store,

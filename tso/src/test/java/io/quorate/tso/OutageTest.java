@@ -7,6 +7,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
+import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.sim.SimWorld;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,13 @@ class OutageTest {
 
     private void start(Env env) {
         RaftStore store = new RaftStore(env, RaftStoreConfig.standard(1).withTicks(20, 10, 2));
-        running.put(env.node(), new TsoNode(env, store, NODES.subList(0, 3), NODES));
+        running.put(
+                env.node(),
+                new TsoNode(
+                        env,
+                        store,
+                        NODES.subList(0, 3),
+                        NodeDirectory.inMemory(env.node(), NODES)));
     }
 
     private long lagMillis() {

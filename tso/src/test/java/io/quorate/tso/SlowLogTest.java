@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
+import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
@@ -42,7 +43,12 @@ class SlowLogTest {
     private static TimestampOracle start(Env env) {
         RaftStoreConfig config =
                 RaftStoreConfig.standard(1).withSegments(SEGMENT_BYTES, SEGMENT_BYTES);
-        return new TsoNode(env, new RaftStore(env, config), NODES, NODES).oracle();
+        return new TsoNode(
+                        env,
+                        new RaftStore(env, config),
+                        NODES,
+                        NodeDirectory.inMemory(env.node(), NODES))
+                .oracle();
     }
 
     /// Draws timestamps for as long as that many syncs take.

@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
+import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
@@ -182,7 +183,9 @@ class TsoSimTest {
                                     .withProcessors(1 + env.random().nextInt(16))
                                     .withTicks(20, 10, 2)
                                     .withSegments(1 << 20, 1 << 16));
-            running.put(env.node(), new TsoNode(env, store, NODES, NODES));
+            running.put(
+                    env.node(),
+                    new TsoNode(env, store, NODES, NodeDirectory.inMemory(env.node(), NODES)));
         }
 
         <T> T on(NodeId node, Question<T> question) {

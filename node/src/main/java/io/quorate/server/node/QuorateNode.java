@@ -100,21 +100,17 @@ public final class QuorateNode implements AutoCloseable {
     /// @param heap what it may take of it
     public QuorateNode(
             Env machine, long clusterId, List<NodeId> nodes, NodeFaults faults, SharedHeap heap) {
-        this(machine, clusterId, nodes, faults, heap, heap.budget().connectionsMax());
+        this(
+                machine,
+                clusterId,
+                nodes,
+                faults,
+                heap,
+                heap.budget().connectionsMax(),
+                StorageConfig.STANDARD);
     }
 
     /// @param connectionsMax `max_connections`, as far as the limit on open files allows
-    public QuorateNode(
-            Env machine,
-            long clusterId,
-            List<NodeId> nodes,
-            NodeFaults faults,
-            SharedHeap heap,
-            int connectionsMax) {
-        this(machine, clusterId, nodes, faults, heap, connectionsMax, StorageConfig.STANDARD);
-    }
-
-    /// A node with other than the standard storage settings.
     public QuorateNode(
             Env machine,
             long clusterId,

@@ -68,11 +68,6 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         }
     }
 
-    /// Admits every message.
-    public FrontendDecoder() {
-        this(_ -> {});
-    }
-
     public FrontendDecoder(Admission admission) {
         this.admission = admission;
     }

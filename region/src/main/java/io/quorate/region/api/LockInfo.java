@@ -21,27 +21,6 @@ public record LockInfo(
         RowLock mode,
         CommitProtocol protocol,
         List<Timestamp> sharers) {
-    public LockInfo(
-            ByteSlice key,
-            LockKind kind,
-            Timestamp start,
-            ByteSlice primary,
-            long ttlMillis,
-            Timestamp forUpdate,
-            Timestamp minCommit) {
-        this(
-                key,
-                kind,
-                start,
-                primary,
-                ttlMillis,
-                forUpdate,
-                minCommit,
-                RowLock.of(kind),
-                CommitProtocol.TWO_PHASE,
-                List.of());
-    }
-
     /// All transactions that block the request.
     public List<Timestamp> holders() {
         return Stream.concat(Stream.of(start), sharers.stream()).toList();

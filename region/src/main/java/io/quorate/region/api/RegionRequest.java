@@ -86,53 +86,6 @@ public sealed interface RegionRequest {
             List<ByteSlice> secondaries,
             long waitMillis)
             implements RegionRequest {
-        public Prewrite(
-                RegionHeader header,
-                List<Mutation> mutations,
-                ByteSlice primary,
-                Timestamp start,
-                Timestamp forUpdate,
-                long ttlMillis,
-                boolean onePhase,
-                Timestamp maxCommit,
-                CommitProtocol protocol,
-                List<ByteSlice> secondaries) {
-            this(
-                    header,
-                    mutations,
-                    primary,
-                    start,
-                    forUpdate,
-                    ttlMillis,
-                    onePhase,
-                    maxCommit,
-                    protocol,
-                    secondaries,
-                    0);
-        }
-
-        public Prewrite(
-                RegionHeader header,
-                List<Mutation> mutations,
-                ByteSlice primary,
-                Timestamp start,
-                Timestamp forUpdate,
-                long ttlMillis,
-                boolean onePhase,
-                Timestamp maxCommit) {
-            this(
-                    header,
-                    mutations,
-                    primary,
-                    start,
-                    forUpdate,
-                    ttlMillis,
-                    onePhase,
-                    maxCommit,
-                    CommitProtocol.TWO_PHASE,
-                    List.of());
-        }
-
         /// Whether the region computes a commit timestamp, so that this request may commit the transaction.
         public boolean computesCommit() {
             return onePhase || protocol == CommitProtocol.ASYNC;
@@ -178,33 +131,7 @@ public sealed interface RegionRequest {
             boolean returnValues,
             RowLock mode,
             @Nullable HeldLock upgraded)
-            implements RegionRequest {
-        public PessimisticLock(
-                RegionHeader header,
-                List<ByteSlice> keys,
-                ByteSlice primary,
-                Timestamp start,
-                Timestamp forUpdate,
-                long ttlMillis,
-                long waitMillis,
-                boolean mustNotExist,
-                boolean newest,
-                boolean returnValues) {
-            this(
-                    header,
-                    keys,
-                    primary,
-                    start,
-                    forUpdate,
-                    ttlMillis,
-                    waitMillis,
-                    mustNotExist,
-                    newest,
-                    returnValues,
-                    RowLock.UPDATE,
-                    null);
-        }
-    }
+            implements RegionRequest {}
 
     /// Gives pessimistic locks back that have a for-update timestamp up to `forUpdate`. Answered by
     /// [RegionReply.Done].
@@ -217,12 +144,7 @@ public sealed interface RegionRequest {
             Timestamp start,
             Timestamp forUpdate,
             @Nullable RowLock keep)
-            implements RegionRequest {
-        public PessimisticRollback(
-                RegionHeader header, List<ByteSlice> keys, Timestamp start, Timestamp forUpdate) {
-            this(header, keys, start, forUpdate, null);
-        }
-    }
+            implements RegionRequest {}
 
     /// Second phase. Committing what is committed succeeds. Answered by [RegionReply.Done].
     @Tag(6)

@@ -10,12 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// A program must give the same for the same rows wherever it runs, and it must end: errors are part of
 /// its result.
 public interface RowPrograms {
-    /// Where nothing runs: programs sent here are a mistake.
-    RowPrograms NONE =
-            program -> {
-                throw new IllegalStateException("no programs run in these regions");
-            };
-
     /// Begins to run a program over some rows. Called by many threads.
     Run start(ByteSlice program);
 
@@ -38,9 +32,6 @@ public interface RowPrograms {
 
     /// One run over the rows of one page. Used by one thread.
     interface Run {
-        /// Whether [#take] looks at keys; otherwise it is given empty ones, which are cheaper.
-        boolean readsKeys();
-
         /// Gives the run a way to read the keys that are attached to its rows, before the first row and
         /// until [#result] returns. The function returns null for a key that it cannot read.
         default void readAttachedWith(Function<ByteSlice, @Nullable ByteSlice> reader) {}

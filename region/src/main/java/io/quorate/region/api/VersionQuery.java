@@ -1,9 +1,6 @@
 package io.quorate.region.api;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.Codecs;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -27,27 +24,11 @@ public record VersionQuery(
     /// The first part of the answer, which may be empty.
     ///
     /// @param rest asks for what follows; null if nothing does
-    public record Result(VersionPage page, @Nullable VersionQuery rest) {
-        public void write(ByteWriter out) {
-            Codecs.of(Result.class).write(this, out);
-        }
-
-        public static Result read(ByteReader in) {
-            return Codecs.of(Result.class).read(in);
-        }
-    }
+    public record Result(VersionPage page, @Nullable VersionQuery rest) {}
 
     /// What remains from a version on.
     public VersionQuery from(ByteSlice key, Timestamp commit) {
         return new VersionQuery(
                 new KeyRange(key, range.end()), since, until, withBase, commit, bytesMax);
-    }
-
-    public void write(ByteWriter out) {
-        Codecs.of(VersionQuery.class).write(this, out);
-    }
-
-    public static VersionQuery read(ByteReader in) {
-        return Codecs.of(VersionQuery.class).read(in);
     }
 }

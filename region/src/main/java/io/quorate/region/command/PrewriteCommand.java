@@ -39,10 +39,6 @@ public final class PrewriteCommand implements WriteCommand {
     private final Timestamp maxRead;
     private final boolean ignoreLocks;
 
-    public PrewriteCommand(Prewrite request, Timestamp maxRead, boolean ignoreLocks) {
-        this(request, new BitSet(0), maxRead, ignoreLocks);
-    }
-
     /// @param newKeys the positions of the mutations that put [new keys][io.quorate.region.internal.NewKeys]
     /// @param ignoreLocks overwrite other transactions' locks: wrong, and only for showing so
     public PrewriteCommand(

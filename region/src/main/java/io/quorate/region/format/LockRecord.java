@@ -60,27 +60,6 @@ public record LockRecord(
             long ttlMillis,
             Timestamp forUpdate,
             Timestamp minCommit,
-            @Nullable ByteSlice shortValue) {
-        this(
-                kind,
-                start,
-                primary,
-                ttlMillis,
-                forUpdate,
-                minCommit,
-                shortValue,
-                RowLock.of(kind),
-                CommitProtocol.TWO_PHASE,
-                List.of());
-    }
-
-    public LockRecord(
-            LockKind kind,
-            Timestamp start,
-            ByteSlice primary,
-            long ttlMillis,
-            Timestamp forUpdate,
-            Timestamp minCommit,
             @Nullable ByteSlice shortValue,
             RowLock mode,
             CommitProtocol protocol,

@@ -55,10 +55,6 @@ public record RegionCall(
         return new RegionCall(get, true, false);
     }
 
-    public static RegionCall prewrite(Prewrite prewrite, boolean drawsTimestamp) {
-        return prewrite(prewrite, drawsTimestamp, null);
-    }
-
     public static RegionCall prewrite(
             Prewrite prewrite, boolean drawsTimestamp, @Nullable ByteSlice newKeys) {
         return new RegionCall(prewrite, false, drawsTimestamp, false, false, false, newKeys, false);

@@ -33,11 +33,6 @@ public final class HeldLocks {
     /// Until when nothing is taken, by the clock.
     private volatile long shutUntilNanos;
 
-    /// Trusts the keys that are marked as new.
-    public HeldLocks(LongSupplier clock) {
-        this(clock, false);
-    }
-
     /// @param clock in nanoseconds
     /// @param verifiesNewKeys whether commits check that the keys which are marked as new have no value
     public HeldLocks(LongSupplier clock, boolean verifiesNewKeys) {

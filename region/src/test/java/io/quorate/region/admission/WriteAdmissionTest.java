@@ -8,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
@@ -211,7 +212,10 @@ class WriteAdmissionTest {
                                 Timestamp.ZERO,
                                 3_000,
                                 true,
-                                Timestamp.MAX));
+                                Timestamp.MAX,
+                                CommitProtocol.TWO_PHASE,
+                                List.of(),
+                                0));
     }
 
     private void send(ByteSlice key, Function<RegionHeader, RegionRequest> request) {

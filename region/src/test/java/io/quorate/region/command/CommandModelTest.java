@@ -3,6 +3,7 @@ package io.quorate.region.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
@@ -25,6 +26,7 @@ import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -186,7 +188,11 @@ class CommandModelTest {
                                             Timestamp.ZERO,
                                             1,
                                             onePhase,
-                                            Timestamp.MAX),
+                                            Timestamp.MAX,
+                                            CommitProtocol.TWO_PHASE,
+                                            List.of(),
+                                            0),
+                                    new BitSet(),
                                     new Timestamp(newestRead),
                                     false));
         }

@@ -33,12 +33,12 @@ class CommandScriptTest {
                                 DynamicTest.dynamicTest(name(script), () -> check(script, shut())),
                                 DynamicTest.dynamicTest(
                                         name(script) + ", locks in memory",
-                                        () -> check(script, new HeldLocks(() -> 0)))));
+                                        () -> check(script, new HeldLocks(() -> 0, false)))));
     }
 
     /// Takes no locks: the engine has all.
     private static HeldLocks shut() {
-        HeldLocks held = new HeldLocks(() -> 0);
+        HeldLocks held = new HeldLocks(() -> 0, false);
         held.shutFor(1);
         return held;
     }

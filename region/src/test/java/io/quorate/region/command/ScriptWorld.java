@@ -39,6 +39,7 @@ import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -221,7 +222,9 @@ final class ScriptWorld {
                                 : line.has("validated")
                                         ? CommitProtocol.VALIDATED
                                         : CommitProtocol.TWO_PHASE,
-                        line.has("keys") ? line.keys() : List.of()),
+                        line.has("keys") ? line.keys() : List.of(),
+                        0),
+                new BitSet(),
                 line.time("max_read", Timestamp.ZERO),
                 line.has("ignore_locks"));
     }

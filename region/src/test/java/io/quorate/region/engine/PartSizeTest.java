@@ -3,9 +3,11 @@ package io.quorate.region.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
@@ -13,6 +15,7 @@ import io.quorate.region.format.WriteRecord;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +52,16 @@ class PartSizeTest {
             Timestamp start = new Timestamp(2);
             LockRecord lock =
                     new LockRecord(
-                            LockKind.PUT, start, row, 1, start, start, ByteSlice.utf8("value"));
+                            LockKind.PUT,
+                            start,
+                            row,
+                            1,
+                            start,
+                            start,
+                            ByteSlice.utf8("value"),
+                            RowLock.of(LockKind.PUT),
+                            CommitProtocol.TWO_PHASE,
+                            List.of());
             EngineBatch prewrite = new EngineBatch();
             prewrite.put(Family.LOCK, row, lock.encode());
             engine.write(prewrite);

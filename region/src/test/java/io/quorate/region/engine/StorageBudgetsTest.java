@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
@@ -40,6 +41,7 @@ import io.quorate.region.testing.OldLayout;
 import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -349,14 +351,19 @@ class StorageBudgetsTest {
                             Timestamp.ZERO,
                             3_000,
                             isOnePhase,
-                            Timestamp.MAX),
+                            Timestamp.MAX,
+                            CommitProtocol.TWO_PHASE,
+                            List.of(),
+                            0),
+                    new BitSet(),
                     now(),
                     false);
         }
 
         WriteCommand.Outcome evaluate(WriteCommand command, EngineSnapshot snapshot) {
             try (MvccReader reader =
-                    new MvccReader(snapshot, KeyRange.ALL, Retention.ALL, new HeldLocks(() -> 0))) {
+                    new MvccReader(
+                            snapshot, KeyRange.ALL, Retention.ALL, new HeldLocks(() -> 0, false))) {
                 reader.expect(command.keys(), noCache.rows().reader(), times);
                 WriteCommand.Outcome outcome = command.evaluate(reader);
                 assertThat(outcome.reply().error()).isNull();

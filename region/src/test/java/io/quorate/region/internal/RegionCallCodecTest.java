@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
@@ -24,7 +25,7 @@ class RegionCallCodecTest {
     @Test
     void namedFieldsTravelAsTheReleasedBit() {
         assertEncoded(RegionCall.newest(get(PLAIN)), get(FLAGGED));
-        assertEncoded(RegionCall.prewrite(prewrite(PLAIN), true), prewrite(FLAGGED));
+        assertEncoded(RegionCall.prewrite(prewrite(PLAIN), true, null), prewrite(FLAGGED));
     }
 
     @Test
@@ -48,6 +49,16 @@ class RegionCallCodecTest {
 
     private static RegionRequest.Prewrite prewrite(Timestamp forUpdate) {
         return new RegionRequest.Prewrite(
-                HEADER, List.of(), KEY, PLAIN, forUpdate, 1, true, Timestamp.MAX);
+                HEADER,
+                List.of(),
+                KEY,
+                PLAIN,
+                forUpdate,
+                1,
+                true,
+                Timestamp.MAX,
+                CommitProtocol.TWO_PHASE,
+                List.of(),
+                0);
     }
 }

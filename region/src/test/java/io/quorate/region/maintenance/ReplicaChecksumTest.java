@@ -3,10 +3,12 @@ package io.quorate.region.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.engine.CacheUse;
@@ -19,6 +21,7 @@ import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.replica.RegionReplica.Checkpoint;
 import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,7 +85,18 @@ class ReplicaChecksumTest {
         ByteSlice value = ByteSlice.wrap(new byte[valueBytes]);
         EngineBatch batch = new EngineBatch();
         for (int row = 0; row < rows; row++) {
-            LockRecord lock = new LockRecord(LockKind.PUT, START, key(row), 1, START, START, null);
+            LockRecord lock =
+                    new LockRecord(
+                            LockKind.PUT,
+                            START,
+                            key(row),
+                            1,
+                            START,
+                            START,
+                            null,
+                            RowLock.of(LockKind.PUT),
+                            CommitProtocol.TWO_PHASE,
+                            List.of());
             batch.put(Family.DEFAULT, VersionKey.encode(key(row), START), value);
             batch.put(
                     Family.WRITE,

@@ -3,6 +3,7 @@ package io.quorate.region.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
@@ -166,7 +167,10 @@ class CachedHeadsTest {
                             1,
                             Timestamp.ZERO,
                             commit,
-                            kind == LockKind.PUT && isShort ? value : null);
+                            kind == LockKind.PUT && isShort ? value : null,
+                            RowLock.of(kind),
+                            CommitProtocol.TWO_PHASE,
+                            List.of());
             if (random.nextBoolean()) {
                 record(batch, key, commit, WriteRecord.committing(lock));
             } else {
@@ -343,7 +347,7 @@ class CachedHeadsTest {
             Timestamp at = reader.view().read();
             Timestamp start = new Timestamp(at.value() / 4 * 4);
             RowLock mode = RowLock.values()[random.nextInt(RowLock.values().length)];
-            HeldLocks held = new HeldLocks(() -> 0);
+            HeldLocks held = new HeldLocks(() -> 0, false);
             try (EngineSnapshot snapshot = reader.snapshot();
                     MvccReader plain = new MvccReader(snapshot, KeyRange.ALL, Retention.ALL, held);
                     MvccReader cached =

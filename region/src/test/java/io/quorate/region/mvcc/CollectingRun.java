@@ -55,11 +55,6 @@ final class CollectingRun implements RowPrograms.Run {
     }
 
     @Override
-    public boolean readsKeys() {
-        return true;
-    }
-
-    @Override
     public boolean take(ByteSlice key, ByteSlice value) {
         rows.add(new KeyValue(key, value));
         rowsTaken++;

@@ -3,6 +3,7 @@ package io.quorate.region.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
@@ -11,6 +12,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.ColumnCache;
@@ -251,7 +253,17 @@ class DeadSpansTest {
                     batch.put(
                             Family.LOCK,
                             key(i),
-                            new LockRecord(kind, start, key(0), 1, start, new Timestamp(3), value)
+                            new LockRecord(
+                                            kind,
+                                            start,
+                                            key(0),
+                                            1,
+                                            start,
+                                            new Timestamp(3),
+                                            value,
+                                            RowLock.of(kind),
+                                            CommitProtocol.TWO_PHASE,
+                                            List.of())
                                     .encode());
                 }
             }

@@ -3,12 +3,14 @@ package io.quorate.region.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
@@ -104,7 +106,10 @@ class OverlaidScanTest {
                             1,
                             Timestamp.ZERO,
                             txn.start(),
-                            kind == LockKind.PUT && !isLong ? value : null);
+                            kind == LockKind.PUT && !isLong ? value : null,
+                            RowLock.of(kind),
+                            CommitProtocol.TWO_PHASE,
+                            List.of());
             if (isLong) {
                 unsettled.put(Family.DEFAULT, VersionKey.encode(key, txn.start()), value);
                 settled.put(Family.DEFAULT, VersionKey.encode(key, txn.start()), value);
@@ -188,11 +193,6 @@ class OverlaidScanTest {
         List<String> rows = new ArrayList<>();
         RowPrograms.Run run =
                 new RowPrograms.Run() {
-                    @Override
-                    public boolean readsKeys() {
-                        return true;
-                    }
-
                     @Override
                     public boolean take(ByteSlice key, ByteSlice value) {
                         rows.add(key + "=" + value);

@@ -3,6 +3,7 @@ package io.quorate.region.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
@@ -20,6 +21,7 @@ import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -83,7 +85,11 @@ class RecordTimesTest {
                                 Timestamp.ZERO,
                                 3_000,
                                 true,
-                                Timestamp.MAX),
+                                Timestamp.MAX,
+                                CommitProtocol.TWO_PHASE,
+                                List.of(),
+                                0),
+                        new BitSet(),
                         START,
                         false);
         ReplicaCache cache = new ReplicaCache(new ColumnCache(new Ticks(), 0, 0), new RowCache(0));
@@ -94,7 +100,7 @@ class RecordTimesTest {
                                 recording(snapshot, calls),
                                 KeyRange.ALL,
                                 Retention.ALL,
-                                new HeldLocks(() -> 0))) {
+                                new HeldLocks(() -> 0, false))) {
             calls.clear();
             reader.expect(command.keys(), cache.rows().reader(), times);
             assertThat(command.evaluate(reader).reply().error()).isNull();

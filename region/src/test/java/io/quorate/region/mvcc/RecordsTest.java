@@ -27,7 +27,10 @@ class RecordsTest {
                             3_000,
                             new Timestamp(12),
                             new Timestamp(13),
-                            kind == LockKind.PUT ? ByteSlice.utf8("v") : null);
+                            kind == LockKind.PUT ? ByteSlice.utf8("v") : null,
+                            RowLock.of(kind),
+                            CommitProtocol.TWO_PHASE,
+                            List.of());
             assertThat(LockRecord.decode(lock.encode())).isEqualTo(lock);
         }
     }
@@ -76,7 +79,10 @@ class RecordsTest {
                                 1,
                                 Timestamp.ZERO,
                                 new Timestamp(11),
-                                null)
+                                null,
+                                RowLock.of(LockKind.LOCK),
+                                CommitProtocol.TWO_PHASE,
+                                List.of())
                         .encode()
                         .toByteArray();
         lock[0] = 99;
@@ -135,7 +141,10 @@ class RecordsTest {
                                 1,
                                 Timestamp.ZERO,
                                 new Timestamp(9),
-                                null)
+                                null,
+                                RowLock.of(LockKind.LOCK),
+                                CommitProtocol.TWO_PHASE,
+                                List.of())
                         .withMode(RowLock.KEY_SHARE);
         ByteSlice stored = LockRecord.encode(List.of(shared, put));
         assertThat(LockRecord.decode(stored)).isEqualTo(put);

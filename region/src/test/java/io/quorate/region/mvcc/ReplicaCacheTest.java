@@ -3,6 +3,7 @@ package io.quorate.region.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
@@ -10,6 +11,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.ColumnCache;
@@ -174,7 +176,10 @@ class ReplicaCacheTest {
                                 1,
                                 Timestamp.ZERO,
                                 new Timestamp(time),
-                                null);
+                                null,
+                                RowLock.of(writes ? LockKind.DELETE : LockKind.LOCK),
+                                CommitProtocol.TWO_PHASE,
+                                List.of());
                 batch.put(Family.LOCK, key, lock.encode());
             } else {
                 batch.delete(Family.LOCK, key);

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.BulkLoad;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.engine.CacheUse;
@@ -146,7 +148,18 @@ class SplitSearchTest {
     private void load(List<ByteSlice> keys, int versions) {
         Timestamp start = new Timestamp(2);
         ByteSlice value = ByteSlice.wrap(new byte[ROW_BYTES]);
-        LockRecord lock = new LockRecord(LockKind.PUT, start, value, 1, start, start, value);
+        LockRecord lock =
+                new LockRecord(
+                        LockKind.PUT,
+                        start,
+                        value,
+                        1,
+                        start,
+                        start,
+                        value,
+                        RowLock.of(LockKind.PUT),
+                        CommitProtocol.TWO_PHASE,
+                        List.of());
         ByteSlice record = WriteRecord.committing(lock).encode();
         try (BulkLoad load = engine.bulkLoad()) {
             for (ByteSlice key : keys) {

@@ -26,11 +26,6 @@ public final class ListRows implements RowPrograms.Run {
     }
 
     @Override
-    public boolean readsKeys() {
-        return true;
-    }
-
-    @Override
     public boolean take(ByteSlice key, ByteSlice value) {
         lines.append(key.toUtf8()).append('=').append(value.toUtf8()).append('\n');
         return ++rows < rowsMax;

@@ -15,10 +15,6 @@ import java.util.Set;
 /// @param rows the tables and columns whose values are not compared
 public record Consent(
         boolean skipsRefused, boolean acceptsWiderAccess, Set<String> objects, Set<String> rows) {
-    public Consent(boolean skipsRefused, boolean acceptsWiderAccess) {
-        this(skipsRefused, acceptsWiderAccess, Set.of(), Set.of());
-    }
-
     /// Whether the user has accepted some difference of an object. The [ConsentLedger] must have approved its differences first.
     boolean names(String object) {
         return objects.stream().anyMatch(argument -> Difference.isAbout(argument, object));

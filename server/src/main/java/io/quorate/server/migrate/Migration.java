@@ -48,10 +48,6 @@ public final class Migration {
         preparation = new Preparation(tasks, source, target, consent, this.out);
     }
 
-    public boolean check() throws SQLException, InterruptedException {
-        return check(null);
-    }
-
     /// Reports the findings, and tells whether [#start] can run. It changes neither side.
     ///
     /// @param reverse the connection string of a reverse stream to try
@@ -91,11 +87,6 @@ public final class Migration {
                 });
     }
 
-    public void verify(Set<String> recopied, boolean readsAll)
-            throws SQLException, IOException, InterruptedException {
-        verify(recopied, readsAll, null);
-    }
-
     /// Compares both sides while the application runs, and fails if they differ.
     ///
     /// @param recopied the names of the tables to copy again first
@@ -133,11 +124,6 @@ public final class Migration {
                                     out.accept("The last step runs " + Dump.summary(statement)));
                     out.accept("No differences in what was compared.");
                 });
-    }
-
-    public void finish(boolean acceptsSchemaChange)
-            throws SQLException, IOException, InterruptedException {
-        finish(acceptsSchemaChange, Set.of(), null);
     }
 
     /// Completes and compares the copy, makes the source refuse writes, and ends the subscription. A failure leaves the subscription

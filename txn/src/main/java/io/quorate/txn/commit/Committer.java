@@ -182,7 +182,7 @@ public final class Committer {
                                         Set.of(),
                                         (header, batch) ->
                                                 new RegionRequest.PessimisticRollback(
-                                                        header, batch, start, Timestamp.MAX)))
+                                                        header, batch, start, Timestamp.MAX, null)))
                 .await(env, RELEASE_WAIT_NANOS);
     }
 

@@ -376,7 +376,7 @@ public final class LockResolver {
                         TIMEOUT_NANOS,
                         (header, batch) ->
                                 new RegionRequest.PessimisticRollback(
-                                        header, batch, met.start(), forUpdate));
+                                        header, batch, met.start(), forUpdate, null));
         return cleared(delivery);
     }
 

@@ -247,7 +247,8 @@ class NoticeFaultsTest {
                                         false,
                                         Timestamp.MAX,
                                         CommitProtocol.ASYNC,
-                                        List.of()))
+                                        List.of(),
+                                        0))
                 .error();
     }
 

@@ -161,7 +161,9 @@ final class OneLeader implements AutoCloseable {
                                                 1_000,
                                                 false,
                                                 true,
-                                                true));
+                                                true,
+                                                RowLock.UPDATE,
+                                                null));
         return Objects.requireNonNull(locked.values().getFirst()).toUtf8();
     }
 

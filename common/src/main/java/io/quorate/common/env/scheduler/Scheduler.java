@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the virtual threads and event loops of a process on [Shard]s, which share no queue, lock or poller. A small machine
@@ -89,20 +88,12 @@ public final class Scheduler {
         return Collections.unmodifiableMap(eventLoops);
     }
 
-    /// Always infinite: only CPU slots limit bulk work. For callers that were written against 0.4.0.
-    public double bulkProcessors() {
-        return Double.POSITIVE_INFINITY;
-    }
-
     public Thread start(String name, Runnable body) {
         return start(new Strand(this, false, null), name, body);
     }
 
     /// Starts one of a few long-lived threads that run in every round in which they are ready.
-    public Thread startUrgent(String name, Runnable body) {
-        return startUrgent(name, null, body);
-    }
-
+    ///
     /// @param meter receives its CPU time
     public Thread startUrgent(String name, @Nullable CpuMeter meter, Runnable body) {
         return start(new Strand(this, true, meter), name, () -> watchdog.runWithAlarm(body));
@@ -127,21 +118,6 @@ public final class Scheduler {
         if (jdk.currentCarrier() instanceof Carrier carrier) {
             carrier.shard.beginLongTask(carrier);
         }
-    }
-
-    /// As [Shard#acquirePoller], for the first shard.
-    public Poller acquirePoller(Supplier<Poller> factory) {
-        return shards.getFirst().acquirePoller(factory);
-    }
-
-    /// As [Shard#releasePoller], for the first shard.
-    public void releasePoller() {
-        shards.getFirst().releasePoller();
-    }
-
-    /// As [Shard#requestPoll], for the first shard.
-    public void requestPoll() {
-        shards.getFirst().requestPoll();
     }
 
     /// The shard for a thread that has become ready.

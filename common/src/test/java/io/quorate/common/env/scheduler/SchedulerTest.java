@@ -55,7 +55,7 @@ class SchedulerTest {
 
         void execute(Runnable task) {
             tasks.add(task);
-            scheduler.requestPoll();
+            scheduler.shards().getFirst().requestPoll();
         }
 
         @Override
@@ -96,7 +96,8 @@ class SchedulerTest {
     }
 
     private static TaskPoller pollerOf(Scheduler scheduler) {
-        return (TaskPoller) scheduler.acquirePoller(() -> new TaskPoller(scheduler));
+        return (TaskPoller)
+                scheduler.shards().getFirst().acquirePoller(() -> new TaskPoller(scheduler));
     }
 
     @ParameterizedTest
@@ -135,7 +136,7 @@ class SchedulerTest {
             threads.add(
                     switch (i % 3) {
                         case 0 -> scheduler.start("ordinary", body);
-                        case 1 -> scheduler.startUrgent("urgent", body);
+                        case 1 -> scheduler.startUrgent("urgent", null, body);
                         default -> Thread.ofPlatform().start(body);
                     });
         }
@@ -144,7 +145,7 @@ class SchedulerTest {
         }
         assertThat(passes).hasValue((long) stations * laps);
         assertThat(poller.overlapped).isFalse();
-        scheduler.releasePoller();
+        scheduler.shards().getFirst().releasePoller();
     }
 
     @Test
@@ -165,10 +166,10 @@ class SchedulerTest {
         spinning.await();
         poller.execute(() ->
                 scheduler.startUrgent(
-                        "urgent", () -> scheduler.start("ordinary", () -> isOver.set(true))));
+                        "urgent", null, () -> scheduler.start("ordinary", () -> isOver.set(true))));
         spinner.join();
         assertThat(isOver).isTrue();
-        scheduler.releasePoller();
+        scheduler.shards().getFirst().releasePoller();
     }
 
     @Test
@@ -182,7 +183,7 @@ class SchedulerTest {
             outer.complete(inner.join());
         });
         assertThat(outer.join()).isEqualTo("ran");
-        scheduler.releasePoller();
+        scheduler.shards().getFirst().releasePoller();
     }
 
     @Test
@@ -213,7 +214,7 @@ class SchedulerTest {
                 });
         ended.await();
         assertThat(used).hasSize(6);
-        scheduler.releasePoller();
+        scheduler.shards().getFirst().releasePoller();
     }
 
     @Test
@@ -252,7 +253,7 @@ class SchedulerTest {
         Scheduler scheduler = scheduler(1, 1);
         CompletableFuture<Boolean> urgent = new CompletableFuture<>();
         CompletableFuture<Boolean> ordinary = new CompletableFuture<>();
-        scheduler.startUrgent("urgent", () -> urgent.complete(scheduler.parkIfUrgent(1)));
+        scheduler.startUrgent("urgent", null, () -> urgent.complete(scheduler.parkIfUrgent(1)));
         scheduler.start("ordinary", () -> ordinary.complete(scheduler.parkIfUrgent(1)));
         assertThat(urgent.join()).isTrue();
         assertThat(ordinary.join()).isFalse();
@@ -263,16 +264,16 @@ class SchedulerTest {
         Scheduler scheduler = scheduler(1, 1);
         TaskPoller first = pollerOf(scheduler);
         assertThat(pollerOf(scheduler)).isSameAs(first);
-        scheduler.releasePoller();
+        scheduler.shards().getFirst().releasePoller();
         assertThat(first.isClosed).isFalse();
-        scheduler.releasePoller();
+        scheduler.shards().getFirst().releasePoller();
         assertThat(first.isClosed).isTrue();
 
         TaskPoller second = pollerOf(scheduler);
         CompletableFuture<Boolean> polled = new CompletableFuture<>();
         second.execute(() -> polled.complete(true));
         assertThat(polled.join()).isTrue();
-        scheduler.releasePoller();
+        scheduler.shards().getFirst().releasePoller();
     }
 
     @Test

@@ -115,13 +115,6 @@ public final class RowColumns {
         return columns;
     }
 
-    /// Whether [#set] looks at keys. Long values are found by the key of their row.
-    public boolean readsKeys() {
-        return keyTypes.length > 0
-                || derived.containsKey(VersionColumn.CTID)
-                || Arrays.stream(columns).anyMatch(column -> !column.isNumber());
-    }
-
     /// Makes a row of the columns from a key and value of the primary index, or from the key of an index entry.
     public void set(int row, ByteSlice key, ByteSlice value) {
         if (keyTypes.length > 0) {

@@ -124,11 +124,6 @@ public record ConfigurationChanges(DdlSession session) {
         return found;
     }
 
-    /// As messages call it.
-    public String described(TextSearchDescriptor configuration) {
-        return NOUN + " " + session.shown(configuration.schemaIn(schema()), configuration.name());
-    }
-
     private List<Long> changed(
             TokenType type, List<Long> old, MappingChange change, List<Long> given) {
         String mapping = "mapping for token type \"" + type.alias() + "\"";

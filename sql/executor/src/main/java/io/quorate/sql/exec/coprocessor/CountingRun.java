@@ -21,11 +21,6 @@ final class CountingRun implements Run {
     }
 
     @Override
-    public boolean readsKeys() {
-        return run.readsKeys();
-    }
-
-    @Override
     public void readAttachedWith(Function<ByteSlice, @Nullable ByteSlice> reader) {
         run.readAttachedWith(reader);
     }

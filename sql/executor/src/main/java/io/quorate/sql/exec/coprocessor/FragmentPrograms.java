@@ -70,11 +70,6 @@ public final class FragmentPrograms implements RowPrograms {
     /// Looks at nothing and gives up.
     private static final class Refusal implements Run {
         @Override
-        public boolean readsKeys() {
-            return false;
-        }
-
-        @Override
         public boolean take(ByteSlice key, ByteSlice value) {
             return false;
         }

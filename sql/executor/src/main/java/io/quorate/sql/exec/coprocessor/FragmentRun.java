@@ -138,11 +138,6 @@ final class FragmentRun implements RowPrograms.Run {
     }
 
     @Override
-    public boolean readsKeys() {
-        return columns.readsKeys();
-    }
-
-    @Override
     public Recall recall(Memo memo, int from, int to) {
         if (memo != recalled) {
             recalled = memo;

@@ -25,11 +25,6 @@ final class GuardedRun implements Run {
     }
 
     @Override
-    public boolean readsKeys() {
-        return run != null && run.readsKeys();
-    }
-
-    @Override
     public void readAttachedWith(Function<ByteSlice, @Nullable ByteSlice> reader) {
         if (run != null) {
             run.readAttachedWith(reader);

@@ -78,12 +78,6 @@ public final class SampleRun implements RowPrograms.Run {
         columns.readLongValuesWith(reader);
     }
 
-    /// The first one makes that pages draw different lots.
-    @Override
-    public boolean readsKeys() {
-        return true;
-    }
-
     @Override
     public void readAttachedWith(Function<ByteSlice, @Nullable ByteSlice> reader) {
         readLongValuesWith(FragmentPrograms.longValues(reader));

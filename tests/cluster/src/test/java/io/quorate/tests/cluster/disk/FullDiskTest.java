@@ -116,8 +116,8 @@ final class FullDiskTest {
         try (TemporaryDisk disk = new TemporaryDisk(directory.resolve("engine"), DISK_MEBIBYTES)) {
             // RocksDB's library stays mapped from the first engine's directory, which could not be
             // unmounted.
-            StorageEngines.rocks(directory.resolve("first"), 8 << 20).close();
-            try (StorageEngine engine = StorageEngines.rocks(disk.directory(), 8 << 20)) {
+            StorageEngines.rocksWithin(directory.resolve("first"), 264 << 20).close();
+            try (StorageEngine engine = StorageEngines.rocksWithin(disk.directory(), 264 << 20)) {
                 ByteSlice before = ByteSlice.utf8("before");
                 put(engine, before);
                 disk.fill();

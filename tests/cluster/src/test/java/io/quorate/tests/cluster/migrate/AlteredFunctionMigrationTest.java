@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +47,7 @@ final class AlteredFunctionMigrationTest {
                             new MachineTasks(Turns.ofThisProcess(), Assertions::fail),
                             source.database("shop"),
                             new Target(List.of(node.url("quorate")), "shop"),
-                            new Consent(false, false),
+                            new Consent(false, false, Set.of(), Set.of()),
                             line -> printed.append(line).append('\n'));
             Sql.execute(source.url("postgres"), "CREATE DATABASE shop");
             Sql.execute(source.url("shop"), SHOP);
@@ -59,7 +60,7 @@ final class AlteredFunctionMigrationTest {
             // After a change, the schemas are compared in a staging database.
             Sql.execute(source.url("shop"), LATER);
             Sql.execute(node.url("shop"), LATER);
-            migration.finish(true);
+            migration.finish(true, Set.of(), null);
             assertThat(printed).contains("staging database");
             assertThat(
                             Sql.longs(

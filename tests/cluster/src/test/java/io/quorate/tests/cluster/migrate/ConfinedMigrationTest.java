@@ -43,14 +43,14 @@ final class ConfinedMigrationTest {
                                     new MachineTasks(Turns.ofThisProcess(), Assertions::fail),
                                     source.database("shop"),
                                     new Target(List.of(cluster.url(1)), "shop"),
-                                    new Consent(false, true),
+                                    new Consent(false, true, Set.of(), Set.of()),
                                     _ -> {});
             String target =
                     "jdbc:postgresql://127.0.0.1:%d/shop?user=quorate".formatted(cluster.pgPort(1));
             step.get().start();
             Sql.execute(target, "ALTER TABLE \"Client\" SET (replica_zones = eu)");
 
-            step.get().verify(Set.of(), false);
+            step.get().verify(Set.of(), false, null);
 
             assertThat(
                             Sql.longs(
@@ -58,7 +58,7 @@ final class ConfinedMigrationTest {
                                     "SELECT (tablename = 'price')::int FROM pg_publication_tables"))
                     .containsExactly(1L);
             Sql.execute(target, "INSERT INTO \"Client\" VALUES (2)");
-            assertThatThrownBy(() -> step.get().finish(false))
+            assertThatThrownBy(() -> step.get().finish(false, Set.of(), null))
                     .hasMessageContaining("public.\"Client\"");
             Sql.execute(target, "DELETE FROM \"Client\" WHERE id = 2");
             String back =
@@ -66,7 +66,7 @@ final class ConfinedMigrationTest {
             assertThatThrownBy(() -> step.get().finish(false, Set.of(), back))
                     .hasMessageContaining("outside its replica_zones")
                     .hasMessageNotContaining("connection string");
-            step.get().finish(false);
+            step.get().finish(false, Set.of(), null);
         }
     }
 }

@@ -21,6 +21,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
@@ -252,7 +253,7 @@ final class MigrateCommandTest {
                 to,
                 "DO $$ BEGIN EXECUTE format('ALTER DATABASE moved SET quorate_migrate.state = %L', replace(current_setting('quorate_migrate.state'), 'started', 'verified')); END $$");
         Sql.execute(from, "INSERT INTO a VALUES (2)");
-        migration("moved", _ -> {}).finish(false);
+        migration("moved", _ -> {}).finish(false, Set.of(), null);
         assertThat(Sql.longs(to, "TABLE a UNION ALL SELECT length(lo_get(77)) ORDER BY 1"))
                 .containsExactly(1L, 2L, 5L);
     }
@@ -281,7 +282,9 @@ final class MigrateCommandTest {
                             }
                         });
         String error =
-                assertThrows(IllegalStateException.class, () -> migration.finish(false))
+                assertThrows(
+                                IllegalStateException.class,
+                                () -> migration.finish(false, Set.of(), null))
                         .getMessage();
         Await.until("the write ends", writing::isDone);
         assertThat(writing.resultNow()).isTrue();
@@ -293,7 +296,7 @@ final class MigrateCommandTest {
                 new MachineTasks(Turns.ofThisProcess(), Assertions::fail),
                 source.database(DATABASE),
                 new Target(nodes.urls(), name),
-                new Consent(true, false),
+                new Consent(true, false, Set.of(), Set.of()),
                 out.andThen(printed::add));
     }
 

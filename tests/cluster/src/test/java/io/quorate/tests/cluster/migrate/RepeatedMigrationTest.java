@@ -57,7 +57,7 @@ final class RepeatedMigrationTest {
 
             Sql.execute(to, "INSERT INTO t VALUES (-1)");
             shop.finishTrial(false, Set.of());
-            assertThatThrownBy(() -> twin.finish(false))
+            assertThatThrownBy(() -> twin.finish(false, Set.of(), null))
                     .hasMessageContaining("another server or database");
 
             List<String> writes =
@@ -67,7 +67,7 @@ final class RepeatedMigrationTest {
                             "SELECT lo_put(77, 0, 'old'), nextval('s')");
             for (String write : Tier.isLong() ? writes : writes.subList(0, 1)) {
                 write(from, write);
-                assertThatThrownBy(() -> shop.finish(false), write)
+                assertThatThrownBy(() -> shop.finish(false, Set.of(), null), write)
                         .hasMessageContaining("the source has been written since");
             }
             assertThat(shop.check()).isFalse();
@@ -76,7 +76,8 @@ final class RepeatedMigrationTest {
 
             // Release 0.4.0 stored no fingerprint.
             Sql.execute(to, "ALTER DATABASE shop RESET quorate_migrate.source");
-            assertThatThrownBy(() -> shop.finish(false)).hasMessageContaining("left no record");
+            assertThatThrownBy(() -> shop.finish(false, Set.of(), null))
+                    .hasMessageContaining("left no record");
             assertThat(Sql.longs(to, "TABLE t ORDER BY 1")).containsExactly(-1L, 1L);
         }
     }
@@ -91,7 +92,7 @@ final class RepeatedMigrationTest {
                 new MachineTasks(Turns.ofThisProcess(), Assertions::fail),
                 source,
                 new Target(List.of(url), "shop"),
-                new Consent(false, false),
+                new Consent(false, false, Set.of(), Set.of()),
                 printed::append);
     }
 }

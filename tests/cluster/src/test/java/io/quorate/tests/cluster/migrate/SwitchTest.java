@@ -111,7 +111,8 @@ final class SwitchTest {
             run(0, "migrate", "revert");
             assertThat(readOnly.isValid(0)).isFalse();
         }
-        assertThatThrownBy(() -> migration().finish(false)).hasMessageContaining("was reverted");
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
+                .hasMessageContaining("was reverted");
         run(0, "migrate", "detach");
         assertRefusesWrites(to);
         write(from, "INSERT INTO t DEFAULT VALUES");
@@ -140,16 +141,17 @@ final class SwitchTest {
                                         () -> {
                                             throw new IllegalStateException("the target fails");
                                         })
-                                .finish(false))
+                                .finish(false, Set.of(), null))
                 .hasMessage("the target fails");
         write(from, "INSERT INTO t DEFAULT VALUES");
 
         assertThatThrownBy(() ->
-                        at(FENCING, () -> write(from, "SELECT nextval('t_id_seq')")).finish(false))
+                        at(FENCING, () -> write(from, "SELECT nextval('t_id_seq')"))
+                                .finish(false, Set.of(), null))
                 .hasMessageContaining("still written: public.t_id_seq");
         write(from, "INSERT INTO t DEFAULT VALUES");
 
-        assertKilled(() -> at(FENCED, SwitchTest::kill).finish(false));
+        assertKilled(() -> at(FENCED, SwitchTest::kill).finish(false, Set.of(), null));
         assertRefusesWrites(from);
         run(0, "migrate", "detach");
         write(from, "INSERT INTO t DEFAULT VALUES");
@@ -158,7 +160,7 @@ final class SwitchTest {
     @Test
     void aWriterBehindTheLocksDoesNotCommit() throws Exception {
         create("waiting", SHOP);
-        assertKilled(() -> at(FENCED, SwitchTest::kill).finish(false));
+        assertKilled(() -> at(FENCED, SwitchTest::kill).finish(false, Set.of(), null));
         finishWithWaitingWriter(from);
     }
 
@@ -206,7 +208,8 @@ final class SwitchTest {
         migration.start();
         try (Connection application = DriverManager.getConnection(app);
                 Connection provider = DriverManager.getConnection(superuser)) {
-            assertThatThrownBy(() -> at("is locked", Assertions::fail).finish(false))
+            assertThatThrownBy(
+                            () -> at("is locked", Assertions::fail).finish(false, Set.of(), null))
                     .hasMessageContainingAll(
                             "must be owner of database plain", "app", "pg_signal_backend");
             assertThat(application.isValid(0)).isTrue();
@@ -214,7 +217,7 @@ final class SwitchTest {
             Sql.execute(node.url("quorate"), "ALTER DATABASE plain OWNER TO admin");
             write(superuser, "GRANT pg_signal_backend TO admin");
             Sql.execute(node.url("quorate"), "GRANT pg_signal_backend TO admin");
-            migration.finish(false);
+            migration.finish(false, Set.of(), null);
             assertThat(application.isValid(0)).isFalse();
             try (Statement statement = provider.createStatement()) {
                 assertThatThrownBy(() -> statement.execute("DELETE FROM t"))
@@ -237,12 +240,12 @@ final class SwitchTest {
                 CREATE SCHEMA quorate_fence; COMMENT ON SCHEMA quorate_fence IS 'quorate_fence other -';
                 CREATE FUNCTION quorate_fence.refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'
                 """);
-        assertThatThrownBy(() -> migration().finish(false))
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
                 .hasMessageContaining("drop the schema quorate_fence");
         assertThat(Sql.longs(from, "SELECT count(*) FROM pg_trigger")).containsExactly(0L);
 
         write(from, "DROP SCHEMA quorate_fence CASCADE");
-        migration().finish(false);
+        migration().finish(false, Set.of(), null);
         assertRefusesWrites(from);
     }
 
@@ -258,11 +261,11 @@ final class SwitchTest {
 
             String direct = from;
             from += "&target_session_attrs=read-write";
-            assertThatThrownBy(() -> migration().finish(false))
+            assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
                     .hasMessageContaining("target_session_attrs");
             from = direct;
 
-            assertKilled(() -> at(FENCED, SwitchTest::kill).finish(false));
+            assertKilled(() -> at(FENCED, SwitchTest::kill).finish(false, Set.of(), null));
             assertRefusesWrites(from);
             assertRefusesWrites(to);
             finishWithWaitingWriter(primary.url(database, 2));
@@ -294,7 +297,7 @@ final class SwitchTest {
                                                             "SELECT 1 FROM pg_locks WHERE NOT granted")
                                                     .isEmpty());
                         })
-                .finish(false);
+                .finish(false, Set.of(), null);
         assertThatThrownBy(writer::get).hasCauseInstanceOf(SQLException.class);
         assertThat(Sql.longs(from, IDS)).containsExactly(1L);
         assertRefusesWrites(url);
@@ -375,7 +378,7 @@ final class SwitchTest {
                 new MachineTasks(Turns.ofThisProcess(), Assertions::fail),
                 source(),
                 target(),
-                new Consent(true, true),
+                new Consent(true, true, Set.of(), Set.of()),
                 line -> {
                     try {
                         if (line.contains(text)) {

@@ -91,7 +91,7 @@ final class VerifyTest {
         write(added + others + "ALTER ROLE ann PASSWORD 'b'; INSERT INTO log VALUES (2)");
         Sql.execute(to, "SET ROLE postgres;" + added + "ALTER TABLE t SET (reference)");
 
-        assertThatThrownBy(() -> migration().finish(true))
+        assertThatThrownBy(() -> migration().finish(true, Set.of(), null))
                 .hasMessageContaining("differ: ann, gone, public.log, public.log_1, public.t\n");
         assertThat(printed)
                 .contains(
@@ -106,7 +106,7 @@ final class VerifyTest {
         Sql.execute(to, others);
         consent = new Consent(false, true, Set.of("ann"), Set.of());
         assertThat(verify()).contains("Accepted ann", "public.log_2 is equal, 1 rows");
-        migration().finish(false);
+        migration().finish(false, Set.of(), null);
         assertThat(printed).doesNotContain("staging");
         assertThat(Sql.longs(to, "TABLE log")).containsExactly(2L);
     }
@@ -133,7 +133,7 @@ final class VerifyTest {
                 .contains(
                         "(id, tag)=(0, x) is only in the target",
                         "keyless is not streamed completely");
-        migration().verify(Set.of("public.t"), false);
+        migration().verify(Set.of("public.t"), false, null);
 
         // These writes fall between the snapshots of the two sides.
         migration(
@@ -142,14 +142,14 @@ final class VerifyTest {
                             write("UPDATE t SET v = v + 1 WHERE id = 7");
                             awaitEqual("SELECT v FROM t WHERE id = 7");
                         })
-                .verify(Set.of(), true);
+                .verify(Set.of(), true, null);
         assertThat(printed).contains("public.t is equal, 1,999 rows");
 
         write(
                 "UPDATE t SET id = -id WHERE id = 8; ALTER TABLE a ALTER v TYPE int USING 2; UPDATE keyless SET n = 2; SELECT lo_put(1, 0, 'new'), lo_unlink(2)");
         Sql.execute(to, "UPDATE t SET w = 0 WHERE id = 9");
         Sql.execute(to, "ALTER TABLE b ALTER v TYPE int USING 2");
-        assertThatThrownBy(() -> migration().finish(false))
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
                 .hasMessageContaining("differ: public.a, public.b, public.t\n");
         Sql.execute(to, "UPDATE t SET w = NULL WHERE id = 9");
         migration().finish(false, Set.of("public.a", "public.b"), null);
@@ -175,9 +175,9 @@ final class VerifyTest {
                 CREATE USER app; CREATE USER bob PASSWORD 'a'; CREATE FUNCTION f(point) RETURNS int RETURN 1; CREATE FUNCTION g() RETURNS int RETURN 1;
                 CREATE TABLE t (id int PRIMARY KEY, n int) PARTITION BY LIST (id)
                 """);
-        consent = new Consent(true, true);
+        consent = new Consent(true, true, Set.of(), Set.of());
         migration().start();
-        consent = new Consent(false, false);
+        consent = new Consent(false, false, Set.of(), Set.of());
         write("ALTER ROLE app NOLOGIN; ALTER ROLE bob PASSWORD 'b'");
         Sql.execute(
                 to,
@@ -185,19 +185,19 @@ final class VerifyTest {
                 CREATE INDEX ON t (n); CREATE ROLE monitor; GRANT SELECT ON t TO monitor; ALTER ROLE bob PASSWORD 'b'; CREATE TABLE notes AS SELECT 1;
                 CREATE TABLE t_1 PARTITION OF t FOR VALUES IN (1); INSERT INTO t VALUES (1)
                 """);
-        assertThatThrownBy(() -> migration().finish(false))
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
                 .hasMessageContaining("these tables differ: public.t_1\n");
 
         write(
                 "CREATE OR REPLACE FUNCTION g() RETURNS int RETURN 2; ALTER TABLE t DROP n, ADD m int");
         Sql.execute(to, "DELETE FROM t; ALTER TABLE t ADD m int");
-        assertThatThrownBy(() -> migration().finish(true))
+        assertThatThrownBy(() -> migration().finish(true, Set.of(), null))
                 .hasMessageContaining("differ: public.g, public.t\n");
 
         Sql.execute(
                 to,
                 "CREATE OR REPLACE FUNCTION g() RETURNS int RETURN 1 + 1; ALTER TABLE t DROP n");
-        migration().finish(true);
+        migration().finish(true, Set.of(), null);
         assertThat(printed)
                 .contains(
                         "WARNING: app",
@@ -207,7 +207,8 @@ final class VerifyTest {
                         "WARNING: public.g");
 
         writePastFence("DROP ROLE bob");
-        assertThatThrownBy(() -> migration().finish(true)).hasMessageContaining("differ: bob\n");
+        assertThatThrownBy(() -> migration().finish(true, Set.of(), null))
+                .hasMessageContaining("differ: bob\n");
     }
 
     @Test
@@ -228,13 +229,14 @@ final class VerifyTest {
                 REVOKE CONNECT ON DATABASE shut_out FROM PUBLIC; ALTER DEFAULT PRIVILEGES REVOKE INSERT ON TABLES FROM writers;
                 GRANT TRUNCATE ON b TO "web TO app"
                 """);
-        assertThatThrownBy(() -> migration().finish(false)).hasMessageContaining("public.a,");
-        assertThatThrownBy(() -> migration().finish(true))
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
+                .hasMessageContaining("public.a,");
+        assertThatThrownBy(() -> migration().finish(true, Set.of(), null))
                 .as("the target lacks a new privilege")
                 .hasMessageContaining("differ: public.b\n");
         write("REVOKE TRUNCATE ON b FROM \"web TO app\"");
         consent = new Consent(false, false, Set.of("public.owned"), Set.of());
-        migration().finish(true);
+        migration().finish(true, Set.of(), null);
         assertThat(printed)
                 .contains("WARNING: public.a", "WARNING: web TO app", "Accepted public.owned");
         Sql.execute(
@@ -251,17 +253,18 @@ final class VerifyTest {
         Consent given = new Consent(false, true, Set.of("public.t", "strict"), Set.of());
         consent = given;
         verify();
-        consent = new Consent(false, true);
-        assertThatThrownBy(() -> migration().finish(false))
+        consent = new Consent(false, true, Set.of(), Set.of());
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
                 .hasMessageContaining("differ: public.t, strict\n");
         consent = given;
-        migration().finish(false);
+        migration().finish(false, Set.of(), null);
         assertThat(printed).contains("0 changed rows").doesNotContain("staging");
 
         Sql.execute(to, "UPDATE t SET n = 1");
-        migration().finish(false);
+        migration().finish(false, Set.of(), null);
         writePastFence("UPDATE t SET n = 1");
-        assertThatThrownBy(() -> migration().finish(false)).hasMessageContaining("written since");
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
+                .hasMessageContaining("written since");
     }
 
     @Test
@@ -271,7 +274,7 @@ final class VerifyTest {
                 .isInstanceOf(AssertionError.class);
         write("DROP ROLE leaver");
         migration().start();
-        assertThatThrownBy(() -> migration().finish(false))
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
                 .hasMessageContaining("differ: leaver\n");
         migration().detach();
     }
@@ -283,7 +286,7 @@ final class VerifyTest {
         verify();
         Sql.execute(to, "DELETE FROM t");
         write("UPDATE t SET id = 2");
-        assertThatThrownBy(() -> migration().finish(false))
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
                 .hasMessageContaining("differ: public.t\n");
         migration().detach();
     }
@@ -360,7 +363,7 @@ final class VerifyTest {
         Sql.execute(
                 to,
                 "DO $$ BEGIN EXECUTE (SELECT format('ALTER SUBSCRIPTION %s SKIP (lsn = %L)', name, error_lsn) FROM quorate_internal.subscriptions); END $$");
-        assertThatThrownBy(() -> migration().finish(false))
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
                 .hasMessageContaining("differ: public.t\n");
         assertThat(printed).contains("(id)=(2) is only in the source");
 
@@ -399,9 +402,9 @@ final class VerifyTest {
                                         () ->
                                                 write(
                                                         "SET lock_timeout = '20s'; INSERT INTO t VALUES (2)"))
-                                .finish(false))
+                                .finish(false, Set.of(), null))
                 .hasMessageContaining("still written: public.t");
-        migration().finish(false);
+        migration().finish(false, Set.of(), null);
         assertThat(Sql.longs(to, "TABLE t ORDER BY 1")).containsExactly(1L, 2L);
         assertThat(printed).contains("WARNING: mover: the role differs in its password");
     }
@@ -426,7 +429,7 @@ final class VerifyTest {
                 SET check_function_bodies = off; CREATE FUNCTION entries() RETURNS int8 LANGUAGE sql AS 'SELECT count(*) FROM log';
                 CREATE TABLE shape (p point)
                 """);
-        assertThat(migration().check()).isFalse();
+        assertThat(migration().check(null)).isFalse();
         assertThat(printed)
                 .contains(
                         "public.person: (id)=(700) differs in folded",
@@ -440,7 +443,7 @@ final class VerifyTest {
         migration().start();
         write(
                 "SET TimeZone = 'Europe/Berlin'; INSERT INTO shift VALUES ('2030-01-02 00:30', '2030-01-02'); TRUNCATE tag CASCADE; INSERT INTO tag VALUES (3)");
-        migration().finish(false);
+        migration().finish(false, Set.of(), null);
         assertThat(printed)
                 .contains(
                         "WARNING: public.ratio is stale or unreadable",
@@ -493,7 +496,7 @@ final class VerifyTest {
                 to,
                 "SET ROLE postgres; INSERT INTO t DEFAULT VALUES; DELETE FROM keyless WHERE column1 = 1; UPDATE document SET j = '2'; SELECT lo_from_bytea(9, 'new')");
         awaitEqual("TABLE t UNION ALL TABLE keyless");
-        assertThatThrownBy(() -> migration().finish(false))
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), null))
                 .hasMessageContaining("the source follows");
         migration().revert(Set.of());
         Sql.execute(source.url("postgres"), "ALTER DATABASE back RESET ALL");
@@ -556,7 +559,7 @@ final class VerifyTest {
                         new MachineTasks(Turns.ofThisProcess(), Assertions::fail),
                         Source.parse(from, null, Prerequisite.postgres(15).require()),
                         target(),
-                        new Consent(false, true),
+                        new Consent(false, true, Set.of(), Set.of()),
                         line -> printed.append(line).append('\n'));
         migration.start();
         migration.finish(false, Set.of(), target().address(database).withPasswords());
@@ -614,7 +617,7 @@ final class VerifyTest {
         to = node.url(name);
         options = Map.of();
         // Other tests leave roles that differ.
-        consent = new Consent(false, true);
+        consent = new Consent(false, true, Set.of(), Set.of());
         Sql.execute(
                 source.url("postgres"),
                 "CREATE DATABASE " + name + " TEMPLATE template0 LOCALE 'C'");
@@ -635,7 +638,7 @@ final class VerifyTest {
     }
 
     private String verify() throws SQLException, IOException, InterruptedException {
-        migration().verify(Set.of(), false);
+        migration().verify(Set.of(), false, null);
         return printed.toString();
     }
 

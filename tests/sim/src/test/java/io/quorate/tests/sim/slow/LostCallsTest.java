@@ -117,7 +117,9 @@ class LostCallsTest {
                                         wait.toMillis(),
                                         false,
                                         false,
-                                        true));
+                                        true,
+                                        RowLock.UPDATE,
+                                        null));
     }
 
     /// Loses the first call of some work. The gateway's next measurement ends the slack.

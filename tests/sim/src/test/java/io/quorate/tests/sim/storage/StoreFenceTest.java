@@ -9,6 +9,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.RegionStore;
 import io.quorate.region.SplitConfig;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
@@ -16,6 +17,7 @@ import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.internal.CollectionSurvey;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
@@ -188,7 +190,9 @@ final class StoreFenceTest {
                                 0,
                                 false,
                                 false,
-                                false)
+                                false,
+                                RowLock.UPDATE,
+                                null)
                         : new RegionRequest.Prewrite(
                                 header,
                                 put,
@@ -197,7 +201,10 @@ final class StoreFenceTest {
                                 Timestamp.ZERO,
                                 3_000,
                                 request == Request.ONE_PHASE_COMMIT,
-                                Timestamp.MAX);
+                                Timestamp.MAX,
+                                CommitProtocol.TWO_PHASE,
+                                List.of(),
+                                0);
     }
 
     private SendResult send(Request request) {

@@ -8,6 +8,7 @@ import io.quorate.sql.script.LoneNode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 
 /// A [LoneNode] behind a server.
 public final class MemoryDatabase implements Database {
@@ -27,7 +28,10 @@ public final class MemoryDatabase implements Database {
                 PgServer.start(
                         env,
                         node.engine(),
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        null,
+                        Integer.MAX_VALUE,
+                        List.of());
     }
 
     @Override
