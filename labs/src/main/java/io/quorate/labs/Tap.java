@@ -2,7 +2,7 @@ package io.quorate.labs;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.internal.inspect.RaftMessage;
-import io.quorate.region.internal.RegionCall;
+import io.quorate.region.api.RegionCall;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a lab lose and change the messages of simulated nodes. By default everything passes unchanged.

@@ -6,7 +6,7 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.labs.timeline.Timeline;
 import io.quorate.raftstore.internal.inspect.RaftMessage;
-import io.quorate.region.internal.RegionCall;
+import io.quorate.region.api.RegionCall;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,8 +4,8 @@ import static io.quorate.labs.LabCluster.N3;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.labs.timeline.Timeline;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.internal.RegionCall;
 
 /// Two transactions each check a rule and then write different rows. Snapshots allow that; read validation does not.
 final class WriteSkewLab {

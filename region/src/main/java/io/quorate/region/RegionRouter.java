@@ -22,6 +22,7 @@ import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
@@ -33,14 +34,10 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
+import io.quorate.region.api.RegionTask;
 import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.codec.CommitNotice;
-import io.quorate.region.internal.KnownRoutes;
 import io.quorate.region.internal.LargeReplies;
-import io.quorate.region.internal.RegionCall;
-import io.quorate.region.internal.RegionCallCodec;
-import io.quorate.region.internal.RegionCaller;
-import io.quorate.region.internal.RegionTask;
 import io.quorate.region.internal.SizeLimits;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionFinder;
@@ -67,7 +64,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// What it knows of borders and leaders is soft state: stores correct it when it is wrong. A region
 /// led from this node is called directly, on the caller's thread.
-public final class RegionRouter implements RegionClient, RegionCaller, KnownRoutes {
+public final class RegionRouter implements RegionClient {
     private static final Logger log = LoggerFactory.getLogger(RegionRouter.class);
 
     /// How long one try may take, waiting for locks aside. Shorter than a client's patience, so that a
@@ -128,12 +125,6 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                                 new RegionLeaders(env, this)::split,
                                 management.split().regionBytesMax(),
                                 groups);
-    }
-
-    @Override
-    public SendResult send(
-            ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
-        return call(key, timeoutNanos, request.andThen(RegionCallCodec::fromReleased));
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
@@ -34,7 +35,6 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.api.RegionService;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StaleSnapshot;
@@ -50,8 +50,6 @@ import io.quorate.region.expiry.HistoryExpiry;
 import io.quorate.region.expiry.StoreFence;
 import io.quorate.region.internal.CollectionSurvey;
 import io.quorate.region.internal.OverdueNotices;
-import io.quorate.region.internal.RegionCall;
-import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.region.internal.SizeEstimates;
 import io.quorate.region.internal.maintenance.MaintenanceRequest;
 import io.quorate.region.layout.VersionEngine;
@@ -93,7 +91,7 @@ import org.jspecify.annotations.Nullable;
 /// stops in reverse, also after a stage has failed.
 ///
 /// Close it before the Raft store that runs its groups, and the engine after both.
-public final class RegionStore implements RegionService, LocalRegions, AutoCloseable {
+public final class RegionStore implements LocalRegions, AutoCloseable {
     /// The first region of a cluster; the oracle's group has the number before it.
     public static final RegionId FIRST_REGION = new RegionId(2);
 
@@ -345,13 +343,12 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 new Periodic(env, name, Option.CANCELLABLE).start(pauseNanos, round)::stop);
     }
 
-    @Override
     public RegionReply handle(RegionRequest request) {
         return handle(request, options.requestTimeoutNanos());
     }
 
     public RegionReply handle(RegionRequest request, long timeoutNanos) {
-        return execute(RegionCallCodec.fromReleased(request), timeoutNanos);
+        return execute(RegionCall.of(request), timeoutNanos);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
@@ -20,12 +21,15 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
-import io.quorate.region.internal.RegionCall;
+import io.quorate.region.api.StaleSnapshot;
+import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -126,6 +130,30 @@ class RegionRouterTest {
         @Override
         public RegionReply execute(RegionCall call, long timeoutNanos) {
             return replies.next();
+        }
+
+        @Override
+        public List<RegionReply> executeAll(List<RegionCall> calls, long timeoutNanos) {
+            return calls.stream().map(call -> execute(call, timeoutNanos)).toList();
+        }
+
+        @Override
+        public void receive(CommitNotice notice) {}
+
+        @Override
+        public boolean readsSlowly() {
+            return false;
+        }
+
+        @Override
+        public @Nullable RegionReply readHere(
+                ByteSlice key, Function<RegionHeader, RegionRequest> request, long timeoutNanos) {
+            return null;
+        }
+
+        @Override
+        public @Nullable StaleSnapshot staleSnapshot() {
+            return null;
         }
 
         @Override

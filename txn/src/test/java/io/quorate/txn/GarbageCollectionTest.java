@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
@@ -19,6 +19,7 @@ import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.model.ModelOracle;
+import io.quorate.txn.model.PlainRegionClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -193,7 +194,7 @@ class GarbageCollectionTest {
         }
     }
 
-    private final class Regions implements RegionClient {
+    private final class Regions extends PlainRegionClient {
         private final TreeMap<ByteSlice, RegionDescriptor> byStart = new TreeMap<>();
 
         Regions() {
@@ -208,15 +209,16 @@ class GarbageCollectionTest {
         }
 
         @Override
-        public SendResult send(
-                ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+        public SendResult call(
+                ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> request) {
             world.machine(NODE).env().tasks().sleepNanos(REQUEST_NANOS);
             RegionDescriptor region = regionOf(key);
             int index = (int) region.id().value();
             if (index == down) {
                 return new SendResult.Unavailable("no leader");
             }
-            RegionRequest asked = request.apply(new RegionHeader(region.id(), region.epoch()));
+            RegionRequest asked =
+                    request.apply(new RegionHeader(region.id(), region.epoch())).request();
             if (asked instanceof RegionRequest.Collect collect) {
                 fenced[index] = Timestamp.max(fenced[index], collect.safePoint());
                 if (collect.sweep()) {

@@ -1,6 +1,7 @@
 package io.quorate.region.internal;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;

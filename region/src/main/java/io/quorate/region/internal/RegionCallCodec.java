@@ -2,12 +2,13 @@ package io.quorate.region.internal;
 
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionRequest.Get;
 import io.quorate.region.api.RegionRequest.Prewrite;
 import io.quorate.tso.api.Timestamp;
 
-/// Encodes a [RegionCall] as 0.3.0 does, on the wire and for the released interfaces: `readsNewest` is bit 62 of the read
+/// Encodes a [RegionCall] for the network: `readsNewest` is bit 62 of the read
 /// timestamp, and `drawsTimestamp` is bit 62 of `forUpdate`.
 public final class RegionCallCodec {
 
@@ -23,14 +24,6 @@ public final class RegionCallCodec {
                         .without("drawsTimestamp", false),
                 RegionCallCodec::pack,
                 RegionCallCodec::unpack);
-    }
-
-    public static RegionRequest toReleased(RegionCall call) {
-        return pack(call).request();
-    }
-
-    public static RegionCall fromReleased(RegionRequest request) {
-        return unpack(RegionCall.of(request));
     }
 
     private static RegionCall pack(RegionCall call) {

@@ -131,7 +131,7 @@ final class ReadPipeline {
         return outwaitingCommits(() -> getOnce(request, visible, deadline), deadline);
     }
 
-    /// See [io.quorate.region.internal.RegionCall#readsReceipt].
+    /// See [io.quorate.region.api.RegionCall#readsReceipt].
     RegionReply receipts(RegionRequest.Get request, Deadline deadline) {
         return read(
                 request.header(),

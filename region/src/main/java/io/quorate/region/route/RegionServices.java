@@ -4,13 +4,13 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network.Service;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.codec.CloseRequest;
 import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.codec.RegionCodecs;
-import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
 import java.util.List;
 

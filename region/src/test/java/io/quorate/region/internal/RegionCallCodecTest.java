@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
 import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
@@ -39,8 +40,6 @@ class RegionCallCodecTest {
         ByteSlice bytes = Codecs.encode(RegionCodecs.REQUEST, released);
         assertThat(Codecs.encode(RegionServices.REGION.requests(), call)).isEqualTo(bytes);
         assertThat(Codecs.decode(RegionServices.REGION.requests(), bytes)).isEqualTo(call);
-        assertThat(RegionCallCodec.toReleased(call)).isEqualTo(released);
-        assertThat(RegionCallCodec.fromReleased(released)).isEqualTo(call);
     }
 
     private static RegionRequest.Get get(Timestamp read) {

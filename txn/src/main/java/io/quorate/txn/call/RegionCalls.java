@@ -12,6 +12,7 @@ import io.quorate.common.internal.Backoff;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
@@ -20,11 +21,8 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RegionTask;
 import io.quorate.region.api.StaleSnapshot;
-import io.quorate.region.internal.KnownRoutes;
-import io.quorate.region.internal.RegionCall;
-import io.quorate.region.internal.RegionCaller;
-import io.quorate.region.internal.RegionTask;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -50,12 +48,10 @@ public final class RegionCalls {
 
     private final Env env;
     private final RegionClient client;
-    private final RegionCaller caller;
 
     public RegionCalls(Env env, RegionClient client) {
         this.env = env;
         this.client = client;
-        caller = RegionCaller.of(client);
     }
 
     public Env env() {
@@ -71,10 +67,10 @@ public final class RegionCalls {
     public SendResult call(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> call) {
         Check.that(timeoutNanos > 0, "a request gets some time");
-        return caller.call(key, timeoutNanos, call);
+        return client.call(key, timeoutNanos, call);
     }
 
-    /// Runs tasks on several regions at once, with one first call to each node. See [RegionCaller#callAll].
+    /// Runs tasks on several regions at once, with one first call to each node. See [RegionClient#callAll].
     public <T> List<T> callAll(String name, List<? extends RegionTask<T>> tasks) {
         long bytesMax = 0;
         if (tasks.size() > 1) {
@@ -82,33 +78,30 @@ public final class RegionCalls {
                 bytesMax = Math.max(bytesMax, task.bytes());
             }
         }
-        return caller.callAll(env, name, Fanout.widthFor(bytesMax), TIMEOUT_NANOS, tasks);
+        return client.callAll(env, name, Fanout.widthFor(bytesMax), TIMEOUT_NANOS, tasks);
     }
 
-    /// See [RegionCaller#sendCommitNotices].
+    /// See [RegionClient#sendCommitNotices].
     public boolean sendCommitNotices(Timestamp start, Timestamp commit, List<ByteSlice> keys) {
-        return caller.sendCommitNotices(start, commit, keys);
+        return client.sendCommitNotices(start, commit, keys);
     }
 
-    /// See [RegionCaller#isLedHere].
+    /// See [RegionClient#isLedHere].
     public boolean isLedHere(ByteSlice key) {
-        return caller.isLedHere(key);
+        return client.isLedHere(key);
     }
 
-    /// See [RegionCaller#readsSlowly].
+    /// See [RegionClient#readsSlowly].
     public boolean readsSlowly() {
-        return caller.readsSlowly();
+        return client.readsSlowly();
     }
 
     /// The first key whose region a node leads, according to the route cache; null if there is none.
     public @Nullable ByteSlice firstLedBy(NodeId node, List<ByteSlice> keys) {
-        if (!(client instanceof KnownRoutes routes)) {
-            return null;
-        }
         RegionLocation route = null;
         for (ByteSlice key : keys) {
             if (route == null || !route.region().range().contains(key)) {
-                route = routes.knownRoute(key);
+                route = client.knownRoute(key);
             }
             if (route != null && node.equals(route.leader())) {
                 return key;

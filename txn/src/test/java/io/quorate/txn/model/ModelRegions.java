@@ -6,6 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
@@ -101,7 +102,7 @@ public final class ModelRegions {
         };
     }
 
-    private final class Client implements RegionClient {
+    private final class Client extends PlainRegionClient {
         private final Env env;
         private final Faults faults;
 
@@ -111,11 +112,11 @@ public final class ModelRegions {
         }
 
         @Override
-        public SendResult send(
-                ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+        public SendResult call(
+                ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> request) {
             RegionDescriptor region = regionOf(key);
-            RegionRequest made = request.apply(new RegionHeader(region.id(), region.epoch()));
-            Fate fate = faults.fateOf(made);
+            RegionCall made = request.apply(new RegionHeader(region.id(), region.epoch()));
+            Fate fate = faults.fateOf(made.request());
             travel();
             return switch (fate) {
                 case ANSWERED -> answer(made);
@@ -138,13 +139,14 @@ public final class ModelRegions {
             };
         }
 
-        private SendResult answer(RegionRequest request) {
+        private SendResult answer(RegionCall call) {
+            RegionRequest request = call.request();
             List<ByteSlice> keys = keysOf(request);
             KeyRange range = regionOf(keys.getFirst()).range();
             if (!keys.stream().allMatch(range::contains)) {
                 return new SendResult.Regroup();
             }
-            Answer answer = store.handle(request);
+            Answer answer = store.handle(call);
             if (request instanceof RegionRequest.PessimisticLock lock) {
                 answer = waitForLock(lock, lock.waitMillis(), answer);
                 LockInfo blocking = blocking(answer);

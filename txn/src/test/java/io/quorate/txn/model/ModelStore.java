@@ -8,6 +8,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionReply.Done;
@@ -22,7 +23,6 @@ import io.quorate.region.api.RegionReply.Status;
 import io.quorate.region.api.RegionReply.Values;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.TxnStatus;
-import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.model.ModelKey.Lock;
 import java.util.ArrayList;
@@ -43,10 +43,15 @@ public final class ModelStore {
     private final NavigableMap<ByteSlice, ModelKey> keys = new TreeMap<>();
     private Timestamp maxRead = Timestamp.ZERO;
 
-    /// Answers a request. Waiting for locks is the client's affair: `waitMillis` is not looked at.
     public Answer handle(RegionRequest request) {
-        return switch (request) {
-            case RegionRequest.Get get -> get(get);
+        return handle(RegionCall.of(request));
+    }
+
+    /// Answers a request. Waiting for locks is the client's affair: `waitMillis` is not looked at.
+    public Answer handle(RegionCall call) {
+        Check.that(!call.drawsTimestamp(), "the model has no oracle");
+        return switch (call.request()) {
+            case RegionRequest.Get get -> get(get, call.readsNewest() ? Timestamp.MAX : get.read());
             case RegionRequest.Scan scan -> scan(scan);
             case RegionRequest.ScanEach scan -> scanEach(scan);
             case RegionRequest.RunProgram run -> runProgram(run);
@@ -103,19 +108,19 @@ public final class ModelStore {
         return keys.computeIfAbsent(key, _ -> new ModelKey());
     }
 
-    private Answer get(RegionRequest.Get get) {
-        Timestamp fence = ((RegionRequest.Get) RegionCallCodec.fromReleased(get).request()).read();
+    private Answer get(RegionRequest.Get get, Timestamp read) {
+        Timestamp fence = get.read();
         if (!fence.equals(Timestamp.MAX)) {
             maxRead = Timestamp.max(maxRead, fence);
         }
         List<@Nullable ByteSlice> values = new ArrayList<>();
         long bytes = 0;
         for (ByteSlice key : get.keys()) {
-            KeyError blocking = blocking(key, get.read(), get.resolved());
+            KeyError blocking = blocking(key, read, get.resolved());
             if (blocking != null) {
                 return new Values(blocking, List.of());
             }
-            ByteSlice value = at(key).valueAt(get.read());
+            ByteSlice value = at(key).valueAt(read);
             values.add(value);
             bytes += value == null ? 0 : value.length();
             if (bytes >= get.bytesMax()) {

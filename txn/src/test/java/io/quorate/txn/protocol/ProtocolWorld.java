@@ -16,7 +16,7 @@ import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.SplitConfig;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
-import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
@@ -26,9 +26,6 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StaleSnapshot;
-import io.quorate.region.internal.RegionCall;
-import io.quorate.region.internal.RegionCallCodec;
-import io.quorate.region.internal.RegionCaller;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
@@ -41,6 +38,7 @@ import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WriteMemory;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.internal.Transaction;
+import io.quorate.txn.model.PlainRegionClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -364,11 +362,22 @@ final class ProtocolWorld implements AutoCloseable {
             return env.metrics().snapshot().getOrDefault(name, 0L);
         }
 
-        private final class Tapped implements RegionClient, RegionCaller {
+        private final class Tapped extends PlainRegionClient {
             @Override
             public SendResult call(
                     ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> call) {
-                return send(key, timeoutNanos, call.andThen(RegionCallCodec::toReleased));
+                RegionCall made = call.apply(ANY);
+                return tap.send(
+                        made.request(),
+                        passed ->
+                                router.call(
+                                        key,
+                                        timeoutNanos,
+                                        header ->
+                                                new RegionCall(
+                                                        Tap.with(passed, "header", header),
+                                                        made.readsNewest(),
+                                                        made.drawsTimestamp())));
             }
 
             /// The tap sees the notice for each region as a commit request. Every fourth seed sends requests instead.
@@ -389,20 +398,6 @@ final class ProtocolWorld implements AutoCloseable {
                 RegionRequest.Commit commit = (RegionRequest.Commit) passed;
                 router.sendCommitNotices(commit.start(), commit.commit(), commit.keys());
                 return new SendResult.Answered(new RegionReply.Done(null));
-            }
-
-            @Override
-            public SendResult send(
-                    ByteSlice key,
-                    long timeoutNanos,
-                    Function<RegionHeader, RegionRequest> request) {
-                return tap.send(
-                        request.apply(ANY),
-                        passed ->
-                                router.send(
-                                        key,
-                                        timeoutNanos,
-                                        header -> Tap.with(passed, "header", header)));
             }
 
             @Override

@@ -5,7 +5,6 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.LruMap;
-import io.quorate.region.internal.KnownRoutes;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.Catalog;
@@ -43,7 +42,7 @@ public final class Delegates implements AutoCloseable {
 
     private final Services services;
     private final LeafTransactions leaves;
-    private final @Nullable KeyLeaders leaders;
+    private final KeyLeaders leaders;
     private final IntSupplier processIds;
     private final AtomicInteger running = new AtomicInteger();
 
@@ -60,10 +59,7 @@ public final class Delegates implements AutoCloseable {
         this.services = services;
         this.processIds = processIds;
         leaves = services.transactions().leaves();
-        leaders =
-                services.regions() instanceof KnownRoutes routes
-                        ? new KeyLeaders(services.env().node(), routes)
-                        : null;
+        leaders = new KeyLeaders(services.env().node(), services.regions());
     }
 
     /// What the sessions of this node forward through.
@@ -87,7 +83,7 @@ public final class Delegates implements AutoCloseable {
         try {
             Delegate delegate =
                     running.incrementAndGet() > RUNNING_MAX ? null : take(request.session());
-            if (delegate == null || leaders == null) {
+            if (delegate == null) {
                 return ForwardReply.declined(request.sequences());
             }
             boolean isSound = false;

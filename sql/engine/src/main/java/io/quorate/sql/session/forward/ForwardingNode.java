@@ -1,6 +1,5 @@
 package io.quorate.sql.session.forward;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -30,19 +29,18 @@ public final class ForwardingNode {
 
     private final Env env;
     private final LeafTransactions leaves;
-    private final @Nullable KeyLeaders leaders;
+    private final KeyLeaders leaders;
     private final ClusterMeta meta;
     private final Function<ForwardRequest, ForwardReply> here;
     private final LongAdder forwarded;
     private final LongAdder returned;
     private volatile long lastCallNanos;
 
-    /// @param leaders null if the node has no route cache
     /// @param here runs a request on this node
     public ForwardingNode(
             Env env,
             LeafTransactions leaves,
-            @Nullable KeyLeaders leaders,
+            KeyLeaders leaders,
             ClusterMeta meta,
             Function<ForwardRequest, ForwardReply> here) {
         this.env = env;
@@ -55,7 +53,7 @@ public final class ForwardingNode {
     }
 
     boolean isEnabled() {
-        return leaders != null && !env.network().isDirect() && meta.nodes().size() > 1;
+        return !env.network().isDirect() && meta.nodes().size() > 1;
     }
 
     /// Returns the fact that says who leads a statement's keys.
@@ -93,7 +91,7 @@ public final class ForwardingNode {
     }
 
     KeyLeaders leaders() {
-        return Check.present(leaders, "forwarding is enabled");
+        return leaders;
     }
 
     ForwardReply runHere(ForwardRequest request) {

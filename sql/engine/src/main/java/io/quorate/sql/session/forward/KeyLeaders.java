@@ -3,9 +3,9 @@ package io.quorate.sql.session.forward;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionLocation;
-import io.quorate.region.internal.KnownRoutes;
 import io.quorate.sql.exec.route.PlanKeys;
 import io.quorate.sql.function.CallContext;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ public final class KeyLeaders {
     private static final int REGIONS_MAX = 64;
 
     private final NodeId self;
-    private final KnownRoutes routes;
+    private final RegionClient routes;
 
     /// Where a statement should run.
     ///
@@ -27,7 +27,7 @@ public final class KeyLeaders {
     /// @param region of that key
     public record Home(NodeId node, ByteSlice key, RegionDescriptor region) {}
 
-    public KeyLeaders(NodeId self, KnownRoutes routes) {
+    public KeyLeaders(NodeId self, RegionClient routes) {
         this.self = self;
         this.routes = routes;
     }

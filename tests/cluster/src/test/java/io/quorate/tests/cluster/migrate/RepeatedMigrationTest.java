@@ -70,7 +70,7 @@ final class RepeatedMigrationTest {
                 assertThatThrownBy(() -> shop.finish(false, Set.of(), null), write)
                         .hasMessageContaining("the source has been written since");
             }
-            assertThat(shop.check()).isFalse();
+            assertThat(shop.check(null)).isFalse();
             assertThat(printed).contains("the database exists in the target");
             assertThatThrownBy(shop::start).hasMessageContaining("remove the blockers");
 

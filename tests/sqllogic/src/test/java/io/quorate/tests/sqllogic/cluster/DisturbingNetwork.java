@@ -6,8 +6,8 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.Network.Topic;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.internal.RegionCall;
 import java.util.Set;
 
 /// Shrinks the pages that a node asks regions for, and shows the keys of its requests to a [Reshaper].

@@ -1,12 +1,10 @@
-package io.quorate.region.internal;
+package io.quorate.region.api;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RegionClient.SendResult;
-import io.quorate.region.api.RegionHeader;
-import io.quorate.region.api.RegionReply;
 import java.util.function.Supplier;
 
-/// Work on one region, whose first call may travel with those of other tasks; see [RegionCaller#callAll].
+/// Work on one region, whose first call may travel with those of other tasks; see [RegionClient#callAll].
 public interface RegionTask<T> {
     /// A key of the region.
     ByteSlice key();
@@ -19,7 +17,7 @@ public interface RegionTask<T> {
 
     /// Does the task, with any further calls that it takes.
     ///
-    /// @param first gives the result of the first call, as [RegionCaller#call] does. It must be asked, once: the call may have
+    /// @param first gives the result of the first call, as [RegionClient#call] does. It must be asked, once: the call may have
     ///     run already
     T run(Supplier<SendResult> first);
 

@@ -1,14 +1,13 @@
-package io.quorate.region.internal;
+package io.quorate.region.api;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Added;
-import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionRequest.Prewrite;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/// A request to a region with the fields that the released [RegionRequest] records cannot gain. Routers, the network and
-/// stores pass this type. A new field is an `@Added` component here.
+/// A request to a region with its options. Routers, the network and stores pass this type. A new
+/// option is an `@Added` component.
 ///
 /// @param readsNewest a [RegionRequest.Get] returns the newest versions, whatever their timestamps. As after an ordinary
 ///     read, no commit appears later at or below its `read`. Leases rely on this: their holder may commit only up to a
@@ -20,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///     holder's commit is already on its way through the log
 /// @param renewsWait the wait of a [RegionRequest.PessimisticLock] begins again if the row has passed to another waiter
 ///     meanwhile, up to [#RENEWED_WAIT_MILLIS_MAX] in all
-/// @param newKeys the [new keys][NewKeys] of a [Prewrite]; null if it has none
-/// @param declinesLargeReply a read has no permit for a [large reply][LargeReplies]
+/// @param newKeys the new keys of a [Prewrite]; null if it has none
+/// @param declinesLargeReply a read has no permit for a large reply
 public record RegionCall(
         RegionRequest request,
         boolean readsNewest,
@@ -70,7 +69,7 @@ public record RegionCall(
     }
 
     /// A copy that keeps the added fields.
-    RegionCall with(RegionRequest other, boolean newest, boolean draws) {
+    public RegionCall with(RegionRequest other, boolean newest, boolean draws) {
         return new RegionCall(
                 other,
                 newest,
@@ -94,7 +93,7 @@ public record RegionCall(
                 true);
     }
 
-    static Prewrite withForUpdate(Prewrite request, Timestamp forUpdate) {
+    public static Prewrite withForUpdate(Prewrite request, Timestamp forUpdate) {
         return new Prewrite(
                 request.header(),
                 request.mutations(),
