@@ -36,9 +36,7 @@ public interface Disk {
     long freeBytes();
 
     /// The size of the file system; [Long#MAX_VALUE] if it is unknown.
-    default long totalBytes() {
-        return Long.MAX_VALUE;
-    }
+    long totalBytes();
 
     /// Where the path lies on the machine, for a library that does its own I/O.
     String machinePath(String path);

@@ -30,9 +30,7 @@ public interface Env {
     }
 
     /// What the node has used of its machine so far. Asked about once a second.
-    default ResourceUse resourceUse() {
-        return ResourceUse.UNKNOWN;
-    }
+    ResourceUse resourceUse();
 
     /// Asked where a shortcut applies. Only a simulation declines one.
     default boolean allows(Shortcut shortcut) {

@@ -30,19 +30,13 @@ public interface RaftGroup {
     boolean isReadable();
 
     /// As [#isReadable], for background work, which does not count as load on the group.
-    default boolean isReadableInBackground() {
-        return isReadable();
-    }
+    boolean isReadableInBackground();
 
     /// The lease of this replica, which may have lapsed; null if it has none.
-    default @Nullable LeaderLease lease() {
-        return null;
-    }
+    @Nullable LeaderLease lease();
 
     /// How much of the time since `sinceNanos` an entry that has just been applied waited for this store's disk; 0 if that is unknown.
-    default long diskWaitNanos(long index, long sinceNanos) {
-        return 0;
-    }
+    long diskWaitNanos(long index, long sinceNanos);
 
     /// Proposes another membership, if this replica leads in exactly `expectedTerm`. Completes when the
     /// change took effect here; one of several members then still passes through a time in which the
@@ -52,7 +46,7 @@ public interface RaftGroup {
 
     /// Notes that a request waits for this group. If it has no leader, it is elected ahead of the
     /// groups for which nobody waits.
-    default void wantLeader() {}
+    void wantLeader();
 
     /// Asks the leader to hand over to `target`. A wish, seen in [#status()] when it came true.
     /// Placement leaves the leader there for ten minutes, and gives `target` a replica if it has none. Asked of `target`

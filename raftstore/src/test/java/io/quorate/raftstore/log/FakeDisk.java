@@ -175,6 +175,11 @@ final class FakeDisk implements Disk {
     }
 
     @Override
+    public long totalBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
     public long freeBytes() {
         return Long.MAX_VALUE;
     }

@@ -9,11 +9,8 @@ public interface SstFormat {
     /// Fewer bytes of keys and values are better written as a batch.
     long bytesMin();
 
-    /// Of a transaction's prewrite or commit, fewer keys are better written as a batch. By default there are never enough: the
-    /// files of such requests need [Writer#delete].
-    default int transactionKeysMin() {
-        return Integer.MAX_VALUE;
-    }
+    /// Of a transaction's prewrite or commit, fewer keys are better written as a batch.
+    int transactionKeysMin();
 
     /// Close it.
     Writer newWriter(Family family);
@@ -29,9 +26,7 @@ public interface SstFormat {
         void put(ByteSlice key, ByteSlice value);
 
         /// As [#put], for a key that the file removes.
-        default void delete(ByteSlice key) {
-            throw new UnsupportedOperationException("these files remove no keys");
-        }
+        void delete(ByteSlice key);
 
         /// The file, after one key at least.
         ByteSlice finish();

@@ -77,21 +77,17 @@ public interface StorageEngine extends Closeable {
         return new BatchedLoad(this);
     }
 
-    /// Null if the engine ingests no files. All engines of a cluster have the same format.
-    default @Nullable SstFormat sstFormat() {
-        return null;
-    }
+    /// All engines of a cluster have the same format.
+    SstFormat sstFormat();
 
     /// The newest value.
     @Nullable ByteSlice get(Family family, ByteSlice key);
 
     /// Returns whether reads that miss the cache wait long, so that several are worth running in parallel.
-    default boolean readsSlowly() {
-        return false;
-    }
+    boolean readsSlowly();
 
     /// Counts the recent reads, and decides whether reads are slow. One thread calls it, a few times a second.
-    default void sampleReads() {}
+    void sampleReads();
 
     /// A consistent view of all families as of now. Close it.
     EngineSnapshot snapshot();
@@ -119,9 +115,7 @@ public interface StorageEngine extends Closeable {
     }
 
     /// How far flushes and compactions are behind: 0 when they keep up, 1 when no more should be written.
-    default double backlog() {
-        return 0;
-    }
+    double backlog();
 
     enum Health {
         OK,

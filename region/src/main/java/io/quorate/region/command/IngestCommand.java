@@ -23,8 +23,7 @@ public final class IngestCommand implements WriteCommand {
 
     private final @Nullable SstFormat format;
 
-    /// @param format null if the engine has none
-    public IngestCommand(RegionRequest.Ingest request, @Nullable SstFormat format) {
+    public IngestCommand(RegionRequest.Ingest request, SstFormat format) {
         this.request = request;
         VersionPage.Cursor cursor = request.page().cursor();
         while (cursor.next()) {
@@ -37,7 +36,7 @@ public final class IngestCommand implements WriteCommand {
                 rows.stream()
                         .mapToLong(row -> (long) row.key().length() + row.value().length())
                         .sum();
-        this.format = format != null && bytes >= format.bytesMin() ? format : null;
+        this.format = bytes >= format.bytesMin() ? format : null;
     }
 
     /// Nobody else writes in between, so the two ends are enough to check the region's range.

@@ -30,21 +30,18 @@ public final class LoadCommand implements WriteCommand {
 
     /// @param keys see [#keysOf]
     /// @param newestRead taken after the page's range was published to readers
-    /// @param format null if the engine has none
     public LoadCommand(
             RegionRequest.Load request,
             List<ByteSlice> keys,
             Timestamp newestRead,
-            @Nullable SstFormat format) {
+            SstFormat format) {
         this.request = request;
         this.keys = keys;
         commit = new Timestamp((Timestamp.max(newestRead, request.start()).value() + 1) | 1);
         // Where others write too, ingestion would flush the memtables each time, and stop all
         // writes meanwhile.
         boolean isWorthFiles =
-                format != null
-                        && !request.isShared()
-                        && request.page().bytes().length() >= format.bytesMin();
+                !request.isShared() && request.page().bytes().length() >= format.bytesMin();
         this.format = isWorthFiles ? format : null;
     }
 

@@ -204,9 +204,7 @@ public final class VersionEngine implements StorageEngine {
 
     /// Ingests a file for the newest section, or for another family than WRITE.
     public void ingest(Family family, ByteSlice file) {
-        shared(() ->
-                Check.present(stored.sstFormat(), "all engines ingest, or none")
-                        .ingest(family, file));
+        shared(() -> stored.sstFormat().ingest(family, file));
     }
 
     /// Reports that older files of the newest section may hold so many bytes of collected rows in a range.
@@ -336,7 +334,7 @@ public final class VersionEngine implements StorageEngine {
 
     /// For building files. They are added by [#ingest] and [#ingestUnconverted].
     @Override
-    public @Nullable SstFormat sstFormat() {
+    public SstFormat sstFormat() {
         return stored.sstFormat();
     }
 

@@ -567,8 +567,7 @@ final class WritePipeline {
         }
 
         private WriteCommand.Outcome withFiles(WriteCommand.Outcome outcome, MvccReader reader) {
-            SstFormat format = context.engine().sstFormat();
-            return format == null ? outcome : TransactionFiles.offer(outcome, keys, reader, format);
+            return TransactionFiles.offer(outcome, keys, reader, context.engine().sstFormat());
         }
 
         private void change(Leadership.Term term, Judged judged) {

@@ -50,6 +50,11 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
+    public long totalBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
     public long freeBytes() {
         return Long.MAX_VALUE;
     }
