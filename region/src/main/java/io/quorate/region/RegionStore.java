@@ -73,7 +73,6 @@ import io.quorate.region.route.RegionDirectory;
 import io.quorate.region.route.RegionServices;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.SafePoints;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -594,7 +593,7 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
         engine.stopWaiting();
     }
 
-    private CollectionSurvey survey(SafePoints.Marks marks) {
+    private CollectionSurvey survey(TimestampOracle.Marks marks) {
         if (closed) {
             return new CollectionSurvey(List.of(), List.of());
         }

@@ -12,8 +12,6 @@ import io.quorate.common.trace.Step;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.batch.SpareTimestamps;
-import io.quorate.tso.internal.OracleContact;
-import io.quorate.tso.internal.SafePoints;
 import io.quorate.tso.oracle.LeaseGrace;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
@@ -25,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// The oracle as the threads of one node see it: one request is in flight, and it fetches timestamps
 /// for everybody who came before it left. Where the oracle is on this node, each draws his own: waiting
 /// for each other would cost more.
-final class OracleClient implements TimestampOracle, OracleContact, SafePoints {
+final class OracleClient implements TimestampOracle {
     private static final int CALLERS_MAX = 10_000;
     private static final int STEP = 2;
 
@@ -152,14 +150,14 @@ final class OracleClient implements TimestampOracle, OracleContact, SafePoints {
     }
 
     @Override
-    public void learn(Timestamp stored) {
+    public void learnSafePoint(Timestamp stored) {
         if (stored.value() > safePoint.get()) {
             safePoint.accumulateAndGet(stored.value(), Math::max);
         }
     }
 
     @Override
-    public Marks raise(Marks marks) {
+    public Marks raiseMarks(Marks marks) {
         TsoReply reply = channel.ask(new TsoRequest.RaiseMarks(marks));
         Check.that(reply instanceof TsoReply.MarksRaised, "raised the marks, told %s", reply);
         return ((TsoReply.MarksRaised) reply).marks();
@@ -204,7 +202,7 @@ final class OracleClient implements TimestampOracle, OracleContact, SafePoints {
         last.accumulateAndGet(first + (long) STEP * (callers - 1), Math::max);
         Timestamp stored = range.safePoint();
         if (stored != null) {
-            learn(stored);
+            learnSafePoint(stored);
         }
         answered.accept(range.first());
         return new Drawn.Range(first);

@@ -12,9 +12,9 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
-import io.quorate.tso.internal.SafePoints;
 import io.quorate.tso.meta.MetaCommand;
 import io.quorate.tso.meta.MetaResult;
 import io.quorate.tso.nodes.DirectoryClaims;
@@ -123,7 +123,7 @@ final class OracleLeader {
             case TsoRequest.ReadClockHistory() -> clockHistory();
             case TsoRequest.ReadRunningTime() ->
                     surelyLeads() ? new TsoReply.Running(replica.runningTime()) : notLeader();
-            case TsoRequest.RaiseMarks(SafePoints.Marks marks) ->
+            case TsoRequest.RaiseMarks(TimestampOracle.Marks marks) ->
                     agree(new MetaCommand.RaiseMarks(marks));
             case TsoRequest.AdvancePast(long millis) -> advancePast(millis);
         };
@@ -302,7 +302,8 @@ final class OracleLeader {
             case MetaResult.LeaseRefused(long minimum) -> new TsoReply.LeaseRefused(minimum);
             case MetaResult.OldLeases old -> new TsoReply.OldLeases(old.leases());
             case MetaResult.Claims(DirectoryClaims claims) -> new TsoReply.Claims(claims);
-            case MetaResult.MarksRaised(SafePoints.Marks marks) -> new TsoReply.MarksRaised(marks);
+            case MetaResult.MarksRaised(TimestampOracle.Marks marks) ->
+                    new TsoReply.MarksRaised(marks);
             case MetaResult.Released() -> new TsoReply.Released();
             case MetaResult.NodesChanged(NodeOutcome outcome) -> new TsoReply.NodesChanged(outcome);
             case MetaResult.LimitRaised _ -> throw Check.unreachable("no node asks for the limit");

@@ -88,7 +88,7 @@ final class Leaves implements LeafTransactions {
 
     @Override
     public boolean expectSpareStart() {
-        return services.contact().expectSpare();
+        return services.oracle().expectSpare();
     }
 
     @Override
@@ -105,7 +105,7 @@ final class Leaves implements LeafTransactions {
 
     @Override
     public @Nullable Receipt openReceipt(ByteSlice prefix) {
-        if (!services.contact().answeredLately()) {
+        if (!services.oracle().answeredLately()) {
             return null;
         }
         Receipt receipt = slots.take(prefix);
@@ -154,7 +154,7 @@ final class Leaves implements LeafTransactions {
         slots.giveBack(receipt, unused);
         if (unused != null) {
             // The statement's rows carry this timestamp as their start.
-            services.contact().discardSparesUpTo(unused);
+            services.oracle().discardSparesUpTo(unused);
         }
     }
 

@@ -2,7 +2,6 @@ package io.quorate.txn;
 
 import io.quorate.common.env.Env;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.DetectorHost;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WriteMemory;
@@ -29,8 +28,4 @@ record Services(
         RunningTransactions running,
         WriteMemory memory,
         TxnFaults faults,
-        DetectorHost oracleLeader) {
-    OracleContact contact() {
-        return OracleContact.of(oracle);
-    }
-}
+        DetectorHost oracleLeader) {}

@@ -121,7 +121,7 @@ final class TransactionEnd {
         lifetime.end();
         // A leaf may have drawn the start. Rows without a primary key are stored in the order of
         // starts.
-        services.contact().discardSparesUpTo(plan.start());
+        services.oracle().discardSparesUpTo(plan.start());
         try {
             return switch (outcome) {
                 case CommitOutcome.Committed(Timestamp commit) -> {
@@ -234,7 +234,7 @@ final class TransactionEnd {
 
     private boolean mayRegionDraw() {
         return !services.env().node().equals(services.oracleLeader().node())
-                && services.contact().answeredLately()
+                && services.oracle().answeredLately()
                 && services.env().allows(Shortcut.REGION_DRAWS);
     }
 

@@ -56,7 +56,7 @@ final class TransactionLifetime {
     Timestamp startWithoutSnapshot() {
         if (age == null && acceptsSpare && services.env().allows(Shortcut.SPARE_START)) {
             checkRunning();
-            Timestamp spare = services.contact().takeSpare();
+            Timestamp spare = services.oracle().takeSpare();
             if (spare != null) {
                 hasSpareStart = true;
                 startAt(spare);

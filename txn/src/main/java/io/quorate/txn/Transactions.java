@@ -8,7 +8,6 @@ import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.DetectorHost;
 import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
@@ -95,7 +94,7 @@ public final class Transactions implements TransactionManager {
                         new Committer(
                                 calls, resolver, detector, oracle, keepAlive, holders, copies),
                         copies,
-                        new RunningTransactions(env, OracleContact.of(oracle)),
+                        new RunningTransactions(env, oracle),
                         memory,
                         faults,
                         detectorHost);

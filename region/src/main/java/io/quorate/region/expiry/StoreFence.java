@@ -11,7 +11,6 @@ import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.RegionReplica.Idle;
 import io.quorate.region.replica.ReplicaContext;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.SafePoints;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,7 +27,7 @@ import java.util.Objects;
 /// | A later command of this leader | The store's safe point is raised first, and refuses it |
 /// | A command under way | It holds latches until its entry is applied, and the region has none |
 /// | Another leader, now or before | This one has its lease, and has applied all that is committed |
-/// | A later leader, also of a part after a split | It learns the [stored safe point][SafePoints] first |
+/// | A later leader, also of a part after a split | It learns the stored safe point first |
 /// | The leader of a merge's target | It draws a timestamp after the freeze, and this region is not frozen |
 /// | The leader's memory, or the engine | Both are searched, in the order in which a lock moves |
 ///
@@ -42,11 +41,7 @@ public record StoreFence(ReplicaContext context, Collection<RegionReplica> repli
     /// @param safePoint is stored in the oracle's group
     public CollectionSurvey raise(Timestamp safePoint) {
         CollectionSurvey survey = new CollectionSurvey(new ArrayList<>(), new ArrayList<>());
-        SafePoints known = SafePoints.of(context.oracle());
-        if (known == null) {
-            return survey;
-        }
-        known.learn(safePoint);
+        context.oracle().learnSafePoint(safePoint);
         List<Idle> regions =
                 replicas.stream()
                         .map(replica -> replica.idleAbove(safePoint))

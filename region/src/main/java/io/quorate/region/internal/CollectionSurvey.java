@@ -3,7 +3,7 @@ package io.quorate.region.internal;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network.Service;
 import io.quorate.region.api.KeyRange;
-import io.quorate.tso.internal.SafePoints;
+import io.quorate.tso.api.TimestampOracle;
 import java.util.List;
 
 /// A store's answer to the marks of garbage collection: the keys of the regions that it leads and
@@ -13,9 +13,9 @@ import java.util.List;
 /// @param clean the part of `lockFree` that has no garbage
 public record CollectionSurvey(List<KeyRange> lockFree, List<KeyRange> clean) {
     /// Takes marks that the oracle has stored.
-    public static final Service<SafePoints.Marks, CollectionSurvey> SERVICE =
+    public static final Service<TimestampOracle.Marks, CollectionSurvey> SERVICE =
             new Service<>(
                     "region-collection-survey",
-                    Codecs.versioned(1, SafePoints.Marks.class),
+                    Codecs.versioned(1, TimestampOracle.Marks.class),
                     Codecs.versioned(1, CollectionSurvey.class));
 }

@@ -13,7 +13,6 @@ import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.replica.state.StoreData;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.SafePoints;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -42,13 +41,6 @@ public record ReplicaContext(
 
     public VersionEngine engine() {
         return data.engine();
-    }
-
-    /// Returns the safe point that holds for all regions that the store leads; null if the oracle
-    /// stores none.
-    public @Nullable Timestamp storeSafePoint() {
-        SafePoints points = SafePoints.of(oracle);
-        return points == null ? null : points.knownSafePoint();
     }
 
     /// What a region inherits from the one that it was split off.

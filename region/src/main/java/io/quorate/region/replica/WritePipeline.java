@@ -267,9 +267,7 @@ final class WritePipeline {
     }
 
     private Timestamp safePoint() {
-        Timestamp logged = machine.retention().safePoint();
-        Timestamp ofStore = context.storeSafePoint();
-        return ofStore == null ? logged : Timestamp.max(logged, ofStore);
+        return Timestamp.max(machine.retention().safePoint(), context.oracle().knownSafePoint());
     }
 
     private static RegionReply replyOf(Try result) {
@@ -423,8 +421,7 @@ final class WritePipeline {
                 }
             }
             // The store may have missed a safe point under which an earlier leader was surveyed.
-            boolean mayLackSafePoint =
-                    !computesCommit && !term.isSynced() && context.storeSafePoint() != null;
+            boolean mayLackSafePoint = !computesCommit && !term.isSynced();
             Judged judged = evaluate(latch, command, term.held(), decided);
             if (mayLackSafePoint && judged.command().opensFor() != null) {
                 return new Decision.Refused(NOT_SYNCED);

@@ -9,6 +9,7 @@ import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.SnapshotConfig;
+import io.quorate.region.PlainOracle;
 import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
@@ -25,7 +26,6 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.api.TimestampOracle;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -360,7 +360,7 @@ public final class RegionCluster implements AutoCloseable {
     }
 
     /// Counts.
-    public static final class CountingOracle implements TimestampOracle {
+    public static final class CountingOracle extends PlainOracle {
         private long last = Timestamp.of(1_000, 0).value();
         private Promise<Boolean> available = Promise.completed(true);
 

@@ -7,8 +7,8 @@ import io.quorate.common.codec.Tag;
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.internal.ClockHistory;
-import io.quorate.tso.internal.SafePoints;
 import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeChange;
 import java.util.List;
@@ -59,7 +59,7 @@ public sealed interface MetaCommand {
     /// Answered by [MetaResult.MarksRaised]. The first one also starts the record of the running
     /// time. Cluster version 7.
     @Tag(25)
-    record RaiseMarks(SafePoints.Marks marks) implements MetaCommand {}
+    record RaiseMarks(TimestampOracle.Marks marks) implements MetaCommand {}
 
     /// Answered by [MetaResult.LockLeases].
     @Tag(20)

@@ -3,7 +3,7 @@ package io.quorate.tso.meta;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.SafePoints;
+import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeOutcome;
 import java.util.List;
@@ -23,7 +23,7 @@ public sealed interface MetaResult {
 
     record Claims(DirectoryClaims claims) implements MetaResult {}
 
-    record MarksRaised(SafePoints.Marks marks) implements MetaResult {}
+    record MarksRaised(TimestampOracle.Marks marks) implements MetaResult {}
 
     record Released() implements MetaResult {}
 

@@ -9,9 +9,9 @@ import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.RunningTime;
-import io.quorate.tso.internal.SafePoints;
 import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
@@ -49,7 +49,7 @@ final class MetaState {
     private DirectoryClaims claims = DirectoryClaims.EMPTY;
 
     private ClockHistory clockHistory = ClockHistory.EMPTY;
-    private SafePoints.Marks marks = SafePoints.Marks.NONE;
+    private TimestampOracle.Marks marks = TimestampOracle.Marks.NONE;
 
     /// Null until the marks are first raised.
     private @Nullable RunningTime runningTime;
@@ -72,7 +72,7 @@ final class MetaState {
         return clockHistory;
     }
 
-    SafePoints.Marks marks() {
+    TimestampOracle.Marks marks() {
         return marks;
     }
 
@@ -145,7 +145,7 @@ final class MetaState {
                 claims = claims.with(node, claim);
                 yield new MetaResult.Claims(claims);
             }
-            case MetaCommand.RaiseMarks(SafePoints.Marks wanted) -> {
+            case MetaCommand.RaiseMarks(TimestampOracle.Marks wanted) -> {
                 runningTime = runningTime();
                 marks = marks.max(wanted);
                 yield new MetaResult.MarksRaised(marks);
@@ -227,7 +227,7 @@ final class MetaState {
             Codecs.of(DirectoryClaims.class).write(claims, out);
         }
         if (layout() >= WITH_COLLECTION) {
-            Codecs.of(SafePoints.Marks.class).write(marks, out);
+            Codecs.of(TimestampOracle.Marks.class).write(marks, out);
             Codecs.of(RunningTime.class).write(runningTime(), out);
         }
     }
@@ -259,7 +259,7 @@ final class MetaState {
             state.claims = Codecs.of(DirectoryClaims.class).read(in);
         }
         if (layout >= WITH_COLLECTION) {
-            state.marks = Codecs.of(SafePoints.Marks.class).read(in);
+            state.marks = Codecs.of(TimestampOracle.Marks.class).read(in);
             state.runningTime = Codecs.of(RunningTime.class).read(in);
         }
         return state;

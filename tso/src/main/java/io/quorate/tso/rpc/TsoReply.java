@@ -6,9 +6,9 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.RunningTime;
-import io.quorate.tso.internal.SafePoints;
 import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeOutcome;
 import java.util.List;
@@ -50,7 +50,7 @@ public sealed interface TsoReply {
     record Claims(DirectoryClaims claims) implements TsoReply {}
 
     @Tag(25)
-    record MarksRaised(SafePoints.Marks marks) implements TsoReply {}
+    record MarksRaised(TimestampOracle.Marks marks) implements TsoReply {}
 
     @Tag(26)
     record Running(RunningTime time) implements TsoReply {}

@@ -2,7 +2,7 @@ package io.quorate.tso.rpc;
 
 import io.quorate.common.codec.Tag;
 import io.quorate.common.env.NodeId;
-import io.quorate.tso.internal.SafePoints;
+import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeChange;
 import java.util.List;
@@ -57,7 +57,7 @@ public sealed interface TsoRequest {
 
     /// Answered by [TsoReply.MarksRaised]. Cluster version 7.
     @Tag(25)
-    record RaiseMarks(SafePoints.Marks marks) implements TsoRequest {}
+    record RaiseMarks(TimestampOracle.Marks marks) implements TsoRequest {}
 
     /// Answered by [TsoReply.Running]. Cluster version 7.
     @Tag(26)

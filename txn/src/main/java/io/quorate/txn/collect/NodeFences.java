@@ -6,8 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.region.internal.CollectionSurvey;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.SafePoints;
-import io.quorate.tso.internal.SafePoints.Marks;
+import io.quorate.tso.api.TimestampOracle.Marks;
 import io.quorate.txn.call.RegionCalls;
 import java.util.List;
 
@@ -20,24 +19,18 @@ record NodeFences(Env env, TimestampOracle oracle) {
     /// nodes also learn how far the cluster is collected.
     Covered raise(Timestamp safePoint, List<NodeId> nodes) {
         Covered covered = new Covered(new RangeSet(), new RangeSet());
-        SafePoints stored = SafePoints.of(oracle);
-        if (stored != null) {
-            Timestamp collected = stored.raise(new Marks(safePoint, Timestamp.ZERO)).collected();
-            new Broadcast<>(env, CollectionSurvey.SERVICE, RegionCalls.TIMEOUT_NANOS)
-                    .ask(nodes, new Marks(safePoint, collected))
-                    .forEach((_, survey) -> {
-                        survey.lockFree().forEach(covered.lockFree()::add);
-                        survey.clean().forEach(covered.clean()::add);
-                    });
-        }
+        Timestamp collected = oracle.raiseMarks(new Marks(safePoint, Timestamp.ZERO)).collected();
+        new Broadcast<>(env, CollectionSurvey.SERVICE, RegionCalls.TIMEOUT_NANOS)
+                .ask(nodes, new Marks(safePoint, collected))
+                .forEach((_, survey) -> {
+                    survey.lockFree().forEach(covered.lockFree()::add);
+                    survey.clean().forEach(covered.clean()::add);
+                });
         return covered;
     }
 
     /// Records that every region with garbage has logged its collection up to a timestamp.
     void collectedEverywhere(Timestamp horizon) {
-        SafePoints stored = SafePoints.of(oracle);
-        if (stored != null) {
-            stored.raise(new Marks(horizon, horizon));
-        }
+        oracle.raiseMarks(new Marks(horizon, horizon));
     }
 }

@@ -7,7 +7,7 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.OracleContact;
+import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.internal.AgeLimit;
 import java.util.Collection;
 import java.util.Map;
@@ -34,11 +34,11 @@ public final class RunningTransactions {
     record Question() {}
 
     private final Env env;
-    private final OracleContact oracle;
+    private final TimestampOracle oracle;
     private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
     private volatile LongSupplier limitSeconds = () -> AgeLimit.DEFAULT_SECONDS;
 
-    public RunningTransactions(Env env, OracleContact oracle) {
+    public RunningTransactions(Env env, TimestampOracle oracle) {
         this.env = env;
         this.oracle = oracle;
         env.network().serve(SERVICE, (_, _) -> oldest());

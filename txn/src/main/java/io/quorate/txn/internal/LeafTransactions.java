@@ -35,7 +35,7 @@ public interface LeafTransactions {
     /// Whether a node draws timestamps without a call, as far as known here.
     boolean leadsOracle(NodeId node);
 
-    /// See [io.quorate.tso.internal.OracleContact#expectSpare].
+    /// See [io.quorate.tso.api.TimestampOracle#expectSpare].
     boolean expectSpareStart();
 
     Leaf beginLeaf(ByteSlice seed);

@@ -1,11 +1,11 @@
 package io.quorate.txn.model;
 
+import io.quorate.region.PlainOracle;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.api.TimestampOracle;
 
 /// One oracle for all nodes, by the world's time.
-public final class ModelOracle implements TimestampOracle {
+public final class ModelOracle extends PlainOracle {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long EPOCH_MILLIS = 1_000_000;
 

@@ -18,7 +18,6 @@ import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /// SQL engines on the real transaction layer, in a cluster of one node that keeps its data in memory.
 /// It stands in for the oracle and the network. [OpenStores] closes it after the test that created it.
-public final class LoneNode implements ClusterMeta, TimestampOracle, Network, AutoCloseable {
+public final class LoneNode extends LoneOracle implements ClusterMeta, Network, AutoCloseable {
     private static final int PROCESSORS = 4;
 
     private final Components components = new Components();

@@ -26,7 +26,6 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.LockAuthority;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.WaitGraph;
 import io.quorate.txn.api.WaitGraph.Blocker;
 import io.quorate.txn.api.WaitGraph.Waiter;
@@ -300,7 +299,7 @@ public final class ClusterLocks {
 
     /// Sends a report. The time in its answer also confirms the schema lease, so point reads on an idle node need no timestamp.
     private Reply report(LockSync sync) {
-        Consumer<Timestamp> answered = OracleContact.of(oracle).beginRequest();
+        Consumer<Timestamp> answered = oracle.beginRequest();
         Reply reply = send(sync);
         if (reply instanceof Reply.Renewed renewed) {
             answered.accept(renewed.now());

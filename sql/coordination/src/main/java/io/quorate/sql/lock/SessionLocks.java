@@ -16,7 +16,6 @@ import io.quorate.sql.lock.node.LockClient;
 import io.quorate.sql.lock.node.LockLease;
 import io.quorate.sql.lock.xid.TransactionId;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.WaitGraph.Waiter;
 import io.quorate.txn.internal.Transaction;
 import java.util.ArrayDeque;
@@ -343,7 +342,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// that value. Asks the oracle only if the host has decided no request of the session since.
     public void passTimestampsBefore(long earlierWaits) {
         Timestamp hostTime = cluster.client(LockSpace.TABLES).hostTime();
-        OracleContact.of(cluster.oracle()).noteSeen(hostTime);
+        cluster.oracle().noteSeen(hostTime);
         if (waits == earlierWaits || cluster.oracle().lastSeen().isBefore(hostTime)) {
             cluster.oracle().next();
         }

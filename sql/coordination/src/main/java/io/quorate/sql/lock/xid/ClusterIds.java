@@ -17,7 +17,6 @@ import io.quorate.tso.api.LockAuthority;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.OracleContact;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -228,7 +227,7 @@ public final class ClusterIds {
             return new Reply.AskAgain();
         }
         // The rows of a transaction that begins after the snapshot get a later xmin.
-        OracleContact.of(oracle).discardSparesUpTo(snapshot);
+        oracle.discardSparesUpTo(snapshot);
         long deadline = env.clock().nanos() + COMMIT_NANOS;
         local.fence(snapshot).forEach(commit -> commit.await(env, deadline - env.clock().nanos()));
         List<Long> ids = local.runningAt(snapshot);

@@ -12,7 +12,6 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.LockAuthority;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.OracleContact;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -167,7 +166,7 @@ public final class Announcements {
 
     private void noteSeen(@Nullable Timestamp seen) {
         if (seen != null) {
-            OracleContact.of(oracle).noteSeen(seen);
+            oracle.noteSeen(seen);
         }
     }
 

@@ -13,7 +13,6 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.OracleContact;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -201,7 +200,7 @@ public final class SchemaLeases {
     /// Whether the catalog is the current one and leased at this moment, for a read that had no timestamp. Asks the oracle
     /// only if that has not answered within the lease's grace.
     public boolean isLeasedNow(Catalog catalog) {
-        Timestamp time = OracleContact.of(oracle).leaseTime();
+        Timestamp time = oracle.leaseTime();
         return !time.isAfter(newest.until()) && catalog == current && isLeased(catalog);
     }
 

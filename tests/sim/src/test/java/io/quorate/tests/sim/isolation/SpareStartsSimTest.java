@@ -16,7 +16,7 @@ import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.OracleContact;
+import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.Isolation;
@@ -57,7 +57,7 @@ class SpareStartsSimTest {
             world.runFor(Duration.ofSeconds(2));
             Cluster.Node oracle = cluster.node(oracleOf(world, cluster));
             Cluster.Node gateway = cluster.node(new NodeId(oracle.id().value() % 3 + 1));
-            OracleContact contact = OracleContact.of(gateway.tso().oracle());
+            TimestampOracle contact = gateway.tso().oracle();
             Timestamp spare =
                     world.call(
                             gateway.env(),

@@ -7,7 +7,6 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClusterClock;
-import io.quorate.tso.internal.OracleContact;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -76,6 +75,6 @@ class LeaseGraceTest {
 
     private Timestamp leaseTimeOnceHealed(Cluster.Node node) {
         world.network().heal();
-        return world.call(node.env(), OracleContact.of(node.tso().oracle())::leaseTime);
+        return world.call(node.env(), node.tso().oracle()::leaseTime);
     }
 }

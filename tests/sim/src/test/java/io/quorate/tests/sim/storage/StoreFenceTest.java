@@ -22,7 +22,7 @@ import io.quorate.region.internal.CollectionSurvey;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.SafePoints;
+import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.rpc.TsoRequest;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -88,7 +88,7 @@ final class StoreFenceTest {
         NodeId next = others.getFirst();
         lead(next);
 
-        assertThat(SafePoints.of(cluster.node(next).tso().oracle()).knownSafePoint())
+        assertThat(cluster.node(next).tso().oracle().knownSafePoint())
                 .isLessThan(start);
         assertThat(send(request)).isNotInstanceOf(SendResult.Answered.class);
         losesTimestampRequests = false;
@@ -142,13 +142,13 @@ final class StoreFenceTest {
     /// Stores a new safe point, tells only the first node, and returns its lock-free keys.
     private List<KeyRange> fence() {
         Timestamp safePoint = world.call(first.env(), first.tso().oracle()::next);
-        SafePoints.Marks marks = new SafePoints.Marks(safePoint, Timestamp.ZERO);
-        world.run(first.env(), () -> SafePoints.of(first.tso().oracle()).raise(marks));
+        TimestampOracle.Marks marks = new TimestampOracle.Marks(safePoint, Timestamp.ZERO);
+        world.run(first.env(), () -> first.tso().oracle().raiseMarks(marks));
         return survey(safePoint);
     }
 
     private List<KeyRange> survey(Timestamp safePoint) {
-        SafePoints.Marks marks = new SafePoints.Marks(safePoint, Timestamp.ZERO);
+        TimestampOracle.Marks marks = new TimestampOracle.Marks(safePoint, Timestamp.ZERO);
         CallResult<CollectionSurvey> result =
                 world.call(
                         first.env(),
