@@ -10,7 +10,7 @@ import io.quorate.tso.api.LockAuthority;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
-import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.ClockOffsets;
 import io.quorate.tso.internal.RunningTime;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 
 /// The cluster's metadata as one node sees it.
-final class MetaClient implements ClusterMeta, ClusterClock {
+final class MetaClient implements ClusterMeta {
     private final Env env;
     private final NodeId node;
     private final NodeDirectory directory;
@@ -112,12 +112,12 @@ final class MetaClient implements ClusterMeta, ClusterClock {
     }
 
     @Override
-    public Map<NodeId, Offsets> offsets() {
+    public Map<NodeId, ClockOffsets> clockOffsets() {
         return clocks.offsets();
     }
 
     @Override
-    public ClockHistory history() {
+    public ClockHistory clockHistory() {
         TsoReply reply = channel.ask(new TsoRequest.ReadClockHistory());
         if (reply instanceof TsoReply.History(ClockHistory history)) {
             return history;

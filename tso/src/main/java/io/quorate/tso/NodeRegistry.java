@@ -16,7 +16,6 @@ import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.tso.api.ClusterNodes;
-import io.quorate.tso.internal.ClusterUpgrade;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
 import io.quorate.tso.nodes.VersionHold;
@@ -31,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One node's access to the replicated cluster map.
-public final class NodeRegistry implements ClusterNodes, ClusterUpgrade, AutoCloseable {
+public final class NodeRegistry implements ClusterNodes, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeRegistry.class);
     private static final long UPDATE_WAIT_NANOS = 5_000_000_000L;
 

@@ -13,7 +13,7 @@ import io.quorate.sql.internal.PartialRestoreWire;
 import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.ClockOffsets;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -244,8 +244,7 @@ public final class RestoreJob {
     private BackupDirectory.Chain chainAt(@Nullable Timestamp at, boolean isCheck)
             throws IOException {
         BackupDirectory.Chain chain = at == null ? latest(isCheck) : directory.covering(at);
-        if (chain.at().millis() - context.clock().wallMillis()
-                > ClusterClock.Offsets.ORACLE_MILLIS_MAX) {
+        if (chain.at().millis() - context.clock().wallMillis() > ClockOffsets.ORACLE_MILLIS_MAX) {
             context.output()
                     .accept(
                             "warning: the time to restore, "

@@ -16,8 +16,9 @@ import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.server.monitor.NodeLoad.Second;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.NodeHistory;
+import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
-import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.ClockOffsets;
 import io.quorate.tso.internal.ClusterSurvey;
 import io.quorate.txn.internal.TransactionManager;
 import java.time.Instant;
@@ -37,7 +38,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final Env env;
     private final QuorateSql sql;
     private final ClusterNodes nodes;
-    private final @Nullable ClusterClock clock;
+    private final ClusterMeta meta;
     private final BooleanSupplier servesClients;
     private final BooleanSupplier isDraining;
     private final BooleanSupplier isCatchingUp;
@@ -58,16 +59,15 @@ public final class NodeMonitor implements AutoCloseable {
             QuorateSql sql,
             NodeHistory history,
             TransactionManager transactions,
-            ClusterNodes nodes,
-            @Nullable ClusterClock clock,
+            ClusterMeta meta,
             BooleanSupplier servesClients,
             BooleanSupplier isDraining,
             BooleanSupplier isCatchingUp,
             BooleanSupplier leadsOracle) {
         this.env = env;
         this.sql = sql;
-        this.nodes = nodes;
-        this.clock = clock;
+        nodes = meta.membership();
+        this.meta = meta;
         this.servesClients = servesClients;
         this.isDraining = isDraining;
         this.isCatchingUp = isCatchingUp;
@@ -206,7 +206,7 @@ public final class NodeMonitor implements AutoCloseable {
                 env.node(),
                 new Diagnosis(nodes.clusterHealth()),
                 answers,
-                clock == null ? Map.of() : clock.offsets(),
+                meta.clockOffsets(),
                 sql.upgradeProblems());
     }
 
@@ -225,7 +225,7 @@ public final class NodeMonitor implements AutoCloseable {
         NodeHealth.Host host = health.host();
         ClusterHealth.Member member = survey.diagnosis().health().member(node.id());
         ClusterHealth.Fault handicap = member == null ? null : member.handicap();
-        ClusterClock.Offsets offsets = survey.clocks().get(node.id());
+        ClockOffsets offsets = survey.clocks().get(node.id());
         return new Overview.Node(
                 node.id().value(),
                 node.address(),

@@ -46,7 +46,6 @@ import io.quorate.sql.internal.NodeHistory;
 import io.quorate.sql.internal.SystemKeys;
 import io.quorate.tso.NodeRegistry;
 import io.quorate.tso.TsoNode;
-import io.quorate.tso.internal.ClusterClock;
 import io.quorate.tso.internal.VersionMigration;
 import io.quorate.tso.internal.directory.DirectoryAdmission;
 import io.quorate.txn.Transactions;
@@ -284,8 +283,7 @@ public final class QuorateNode implements AutoCloseable {
                 sql,
                 history,
                 transactions,
-                registry,
-                ClusterClock.of(tso.meta()),
+                tso.meta(),
                 () -> pgServer.get() != null,
                 drain::isOn,
                 raft::isCatchingUp,

@@ -71,9 +71,7 @@ import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.subscription.Subscriptions;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.internal.TransactionManager;
 import java.util.EnumSet;
@@ -263,7 +261,7 @@ public final class QuorateSql
         cron =
                 new CronScheduler(
                         schemas,
-                        ClusterClock.of(meta),
+                        meta,
                         jobs(),
                         services.coordination().locks()::isHost,
                         new CronSessions(admission, sessions));
@@ -365,8 +363,8 @@ public final class QuorateSql
                         feed.log(),
                         new DiskShortage(env, meta::nodes),
                         () -> ClusterSettings.historyRetentionMillis(schemas.catalog()),
-                        ClusterClock.of(meta));
-        return new HistoryRetention(backups.guard(kept), schemas, ClusterClock.of(meta));
+                        meta);
+        return new HistoryRetention(backups.guard(kept), schemas, meta);
     }
 
     /// What the regions of a node run for the SQL engines of the cluster.
@@ -423,9 +421,8 @@ public final class QuorateSql
     /// Names the missing nodes, slow disks and broken links in a 57P03.
     @Override
     public QuorateException diagnose(QuorateException error) {
-        ClusterNodes nodes = meta.membership();
-        return nodes != null && error.code() == ErrorCode.CANNOT_CONNECT_NOW
-                ? new Diagnosis(nodes.clusterHealth()).explain(error)
+        return error.code() == ErrorCode.CANNOT_CONNECT_NOW
+                ? new Diagnosis(meta.membership().clusterHealth()).explain(error)
                 : error;
     }
 

@@ -1,8 +1,11 @@
 package io.quorate.tso.api;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.internal.ClockOffsets;
+import io.quorate.tso.internal.RunningTime;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
 /// What the cluster knows about itself, kept in the oracle's Raft group. Calls block, and throw
 /// CANNOT_CONNECT_NOW when the group has no leader for too long.
@@ -29,36 +32,34 @@ public interface ClusterMeta {
 
     /// Replaces this node's leases below `version`, which is committed, by one on `version` that ends no earlier. True if it
     /// is then known that no node has, or ever gets again, a lease below `version`.
-    default boolean transferSchemaLeases(long version) {
-        renewSchemaLease(version);
-        releaseSchemaLeasesBelow(version);
-        return false;
-    }
+    boolean transferSchemaLeases(long version);
 
-    /// As [#transferSchemaLeases(long)] in one step for nodes that have each stopped using the versions below `version`. From
-    /// cluster version 3. By default the leases are left to expire.
-    default boolean transferSchemaLeases(List<NodeId> nodes, long version) {
-        return false;
-    }
+    /// As [#transferSchemaLeases(long)] in one step for nodes that have each stopped using the versions below `version`.
+    boolean transferSchemaLeases(List<NodeId> nodes, long version);
 
     /// The members of the cluster, as far as this node has heard. They change while it runs.
     List<NodeId> nodes();
 
-    /// Null where the list of nodes is fixed.
-    default @Nullable ClusterNodes membership() {
-        return null;
-    }
+    ClusterNodes membership();
 
     /// The members of the cluster as of this call: any other node began its first transaction later.
     default List<NodeId> currentNodes() {
-        ClusterNodes membership = membership();
-        return membership == null ? nodes() : membership.currentMap().members();
+        return membership().currentMap().members();
     }
 
-    /// Null where this node is the only one, so that its locks need no leases that outlive it.
-    default @Nullable LockAuthority lockAuthority() {
-        return null;
-    }
+    LockAuthority lockAuthority();
+
+    /// Returns the clock offsets of the nodes that were heard recently. Asks no other node.
+    Map<NodeId, ClockOffsets> clockOffsets();
+
+    /// Asks the oracle how its time has related to the wall time.
+    ClockHistory clockHistory();
+
+    /// Asks the oracle how long the cluster has run.
+    RunningTime runningTime();
+
+    /// Makes all later timestamps greater than this one. It cannot be undone, and expires locks and leases as a step of the clocks does.
+    void advancePast(Timestamp time);
 
     /// The answer to a renewal.
     sealed interface SchemaLease {

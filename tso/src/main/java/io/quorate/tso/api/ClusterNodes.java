@@ -6,6 +6,7 @@ import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.NodeHealth;
 import java.util.List;
+import java.util.Set;
 
 /// The membership of the cluster, as an operator sees and changes it. Calls that ask the oracle block, and throw
 /// CANNOT_CONNECT_NOW when it has no leader for too long. A refused change throws and changes nothing.
@@ -20,19 +21,13 @@ public interface ClusterNodes {
     List<NodeStatus> status();
 
     /// As [#status], but asks the members that are up whether they serve and have caught up. Needs no majority.
-    default List<NodeHealth> health() {
-        return status().stream().map(NodeHealth::of).toList();
-    }
+    List<NodeHealth> health();
 
-    /// The members' disks, pauses and links, as of the last heartbeats. Never blocks. Not a stable API.
-    default ClusterHealth clusterHealth() {
-        return ClusterHealth.EMPTY;
-    }
+    /// The members' disks, pauses and links, as of the last heartbeats. Never blocks.
+    ClusterHealth clusterHealth();
 
     /// As [#clusterHealth], but has the members test their links first. Waits three seconds at most.
-    default ClusterHealth probeHealth() {
-        return clusterHealth();
-    }
+    ClusterHealth probeHealth();
 
     /// Begins to move everything off a node, which is removed once it holds nothing.
     ///
@@ -41,4 +36,12 @@ public interface ClusterNodes {
 
     /// Cancels a decommission that has not finished.
     void recommission(NodeId node);
+
+    /// Returns the nodes among these that answer and hold the cluster version back. Needs no majority.
+    Set<NodeId> holdersAmong(List<NodeId> nodes);
+
+    /// Raises the cluster version to the newest of this release. Throws unless all members are up and support that.
+    ///
+    /// @return false if the cluster had that version already
+    boolean confirmUpgrade();
 }

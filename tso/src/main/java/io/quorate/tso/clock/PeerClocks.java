@@ -7,7 +7,7 @@ import io.quorate.common.event.Events;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.internal.HealthModel;
 import io.quorate.tso.internal.ClockHistory;
-import io.quorate.tso.internal.ClusterClock.Offsets;
+import io.quorate.tso.internal.ClockOffsets;
 import io.quorate.tso.oracle.ClockReading;
 import io.quorate.tso.oracle.ClockReading.Source;
 import java.util.List;
@@ -100,14 +100,14 @@ public final class PeerClocks implements HealthModel.Clocks {
     }
 
     /// Of this node and those heard recently.
-    public SortedMap<NodeId, Offsets> offsets() {
-        SortedMap<NodeId, Offsets> offsets = new TreeMap<>();
+    public SortedMap<NodeId, ClockOffsets> offsets() {
+        SortedMap<NodeId, ClockOffsets> offsets = new TreeMap<>();
         ClockReading now = now();
         clocks(now.nanos())
                 .forEach((node, clock) ->
                         offsets.put(
                                 node,
-                                new Offsets(
+                                new ClockOffsets(
                                         clock.wallMillis() - now.wallMillis(),
                                         clock.oracleOffsetMillis())));
         return offsets;

@@ -22,7 +22,7 @@ public record ClusterSurvey(
         NodeId self,
         Diagnosis diagnosis,
         List<NodeHealth> nodes,
-        Map<NodeId, ClusterClock.Offsets> clocks,
+        Map<NodeId, ClockOffsets> clocks,
         List<String> schemaProblems) {
 
     public List<NodeHealth> members() {
@@ -35,7 +35,7 @@ public record ClusterSurvey(
         NodeId id = node.status().node().id();
         List<String> problems = new ArrayList<>(diagnosis.problems(id, node.host()));
         problems.addAll(node.unmetRules());
-        ClusterClock.Offsets offsets = clocks.get(id);
+        ClockOffsets offsets = clocks.get(id);
         if (offsets != null) {
             problems.addAll(offsets.problems());
         }

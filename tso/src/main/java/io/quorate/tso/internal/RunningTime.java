@@ -3,7 +3,6 @@ package io.quorate.tso.internal;
 import io.quorate.tso.internal.ClockHistory.Period;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Measures the time that the cluster has run: the oracle's time without its jumps. A jump follows
 /// an outage or a step of the clocks. All times are the oracle's, in milliseconds since 1970.
@@ -24,12 +23,6 @@ public record RunningTime(List<Period> jumps) {
     public static RunningTime of(ClockHistory history) {
         long resumedMillis = history.lastOutage().untilMillis();
         return resumedMillis == 0 ? UNBROKEN : UNBROKEN.with(new Period(0, resumedMillis));
-    }
-
-    /// Returns the cluster's measure, or [#UNBROKEN] if its oracle is not replicated. It has every
-    /// jump before the timestamps that were drawn before this call.
-    public static RunningTime read(@Nullable ClusterClock clock) {
-        return clock == null ? UNBROKEN : clock.runningTime();
     }
 
     /// Adds the newest jump. To make room, it moves the oldest jump up to the second, which keeps

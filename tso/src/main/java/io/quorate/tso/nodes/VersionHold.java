@@ -75,7 +75,7 @@ public final class VersionHold {
         return !record().equals(self);
     }
 
-    /// As [io.quorate.tso.internal.ClusterUpgrade#holdersAmong].
+    /// As [io.quorate.tso.api.ClusterNodes#holdersAmong].
     public Set<NodeId> holdersAmong(List<NodeId> asked) {
         if (nodes.map().version() >= self.versions().newest()) {
             return Set.of();
@@ -85,7 +85,7 @@ public final class VersionHold {
         return replies.keySet();
     }
 
-    /// As [io.quorate.tso.internal.ClusterUpgrade#confirmUpgrade]. Each node registers itself, so none is recorded with a
+    /// As [io.quorate.tso.api.ClusterNodes#confirmUpgrade]. Each node registers itself, so none is recorded with a
     /// release that it has meanwhile gone back from.
     public boolean confirm() {
         int target = self.versions().newest();

@@ -31,7 +31,7 @@ public interface BackupService {
     /// Ends the hold of a backup, if it has one.
     void release(long backup);
 
-    /// The encoded periods in which the oracle's time was not the wall time; empty if the cluster records none.
+    /// The encoded periods in which the oracle's time was not the wall time.
     default ByteSlice clockHistory() {
         return ByteSlice.EMPTY;
     }

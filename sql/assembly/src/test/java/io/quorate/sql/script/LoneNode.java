@@ -27,17 +27,15 @@ import io.quorate.txn.internal.AgeLimit;
 import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.TransactionManager;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// SQL engines on the real transaction layer, in a cluster of one node that keeps its data in memory.
 /// It stands in for the oracle and the network. [OpenStores] closes it after the test that created it.
-public final class LoneNode extends LoneOracle implements ClusterMeta, Network, AutoCloseable {
+public final class LoneNode extends LoneMeta implements Network, AutoCloseable {
     private static final int PROCESSORS = 4;
 
     private final Components components = new Components();
@@ -48,8 +46,6 @@ public final class LoneNode extends LoneOracle implements ClusterMeta, Network, 
     private @Nullable Metrics metrics;
     private final Disk disk;
     private final Map<String, Handler<?, ?>> handlers = new ConcurrentHashMap<>();
-    private long nextId = 16384;
-    private volatile int silentNodes;
     private volatile int clusterVersion = VersionRange.SUPPORTED.newest();
 
     /// With as much memory as its queries can use.
@@ -78,11 +74,6 @@ public final class LoneNode extends LoneOracle implements ClusterMeta, Network, 
 
     public QuorateSql engine() {
         return engine(new Planner());
-    }
-
-    /// From now on the cluster has so many other members, which never answer.
-    void setSilentNodes(int count) {
-        silentNodes = count;
     }
 
     public void setClusterVersion(int version) {
@@ -168,31 +159,6 @@ public final class LoneNode extends LoneOracle implements ClusterMeta, Network, 
     @Override
     public void close() {
         components.stop();
-    }
-
-    @Override
-    public long allocateIds(int count) {
-        long first = nextId;
-        nextId += count;
-        return first;
-    }
-
-    @Override
-    public SchemaLease renewSchemaLease(long version) {
-        return new SchemaLease.Granted(version, Timestamp.MAX);
-    }
-
-    @Override
-    public List<OldLease> raiseMinimumSchemaVersion(long version) {
-        return List.of();
-    }
-
-    @Override
-    public void releaseSchemaLeasesBelow(long version) {}
-
-    @Override
-    public List<NodeId> nodes() {
-        return IntStream.rangeClosed(1, 1 + silentNodes).mapToObj(NodeId::new).toList();
     }
 
     @Override

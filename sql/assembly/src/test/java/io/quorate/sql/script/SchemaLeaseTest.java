@@ -15,7 +15,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.optimize.Planner;
-import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
 import java.util.List;
@@ -129,7 +128,7 @@ final class SchemaLeaseTest {
     }
 
     /// The leases of one node, all of them about to end.
-    private static final class LeaseBook implements ClusterMeta {
+    private static final class LeaseBook extends LoneMeta {
         private final LoneNode node;
         private final TreeSet<Long> held = new TreeSet<>();
         private @Nullable Runnable duringNextRenewal;
@@ -155,18 +154,18 @@ final class SchemaLeaseTest {
         }
 
         @Override
-        public List<OldLease> raiseMinimumSchemaVersion(long version) {
-            return List.of();
+        public Timestamp next() {
+            return node.next();
+        }
+
+        @Override
+        public Timestamp lastSeen() {
+            return node.lastSeen();
         }
 
         @Override
         public long allocateIds(int count) {
             return node.allocateIds(count);
-        }
-
-        @Override
-        public List<NodeId> nodes() {
-            return node.nodes();
         }
     }
 }

@@ -24,9 +24,6 @@ import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.ClockHistory;
-import io.quorate.tso.internal.ClusterClock;
-import io.quorate.tso.internal.RunningTime;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.internal.OwnTransactions;
 import io.quorate.txn.internal.TransactionManager;
@@ -40,7 +37,7 @@ public final class Backups implements BackupService {
     private final OwnTransactions own;
     private final TimestampOracle oracle;
     private final RegionClient regions;
-    private final @Nullable ClusterClock clock;
+    private final ClusterMeta meta;
     private final BackupPlanner planner;
     private final Restores restores;
     private final PartialRestores partialRestores;
@@ -69,7 +66,7 @@ public final class Backups implements BackupService {
         this.own = new OwnTransactions(transactions);
         this.oracle = oracle;
         this.regions = regions;
-        clock = ClusterClock.of(meta);
+        this.meta = meta;
         CatalogStore store = schemas.store();
         planner = new BackupPlanner(transactions, store, meta, regions);
         restores = new Restores(env, transactions, oracle, meta, schemas, sessions, regions);
@@ -83,7 +80,7 @@ public final class Backups implements BackupService {
         own = node.own;
         oracle = node.oracle;
         regions = node.regions;
-        clock = node.clock;
+        meta = node.meta;
         planner = node.planner;
         restores = node.restores;
         partialRestores = node.partialRestores;
@@ -150,11 +147,11 @@ public final class Backups implements BackupService {
 
     @Override
     public ByteSlice clockHistory() {
-        ClockHistory history = clock == null ? null : clock.history();
+
         ByteWriter out = new ByteWriter();
-        if (history != null) {
-            history.write(out);
-        }
+
+        meta.clockHistory().write(out);
+
         return out.intoSlice();
     }
 
@@ -271,7 +268,7 @@ public final class Backups implements BackupService {
         return own.call(transaction -> {
             long nowMillis = transaction.start().millis();
             return Hold.lowest(
-                    transaction, RunningTime.read(clock).firstStopWithin(nowMillis, keptMillis));
+                    transaction, meta.runningTime().firstStopWithin(nowMillis, keptMillis));
         });
     }
 

@@ -28,7 +28,6 @@ import io.quorate.sql.sequence.CounterStore;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.internal.OwnTransactions;
 import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.TransactionManager;
@@ -212,8 +211,7 @@ final class Restores {
                             "the time to restore, %s, is after %s".formatted(time, TIME_MAX))
                     .withHint("Choose an earlier backup with --time.");
         }
-        ClusterClock clock = ClusterClock.of(meta);
-        if (clock == null || !own.call(store::load).tables().isEmpty()) {
+        if (!own.call(store::load).tables().isEmpty()) {
             throw new QuorateException(
                             ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
                             "the cluster's time, %s, is before the time to restore, %s"
@@ -221,7 +219,7 @@ final class Restores {
                     .withHint(
                             "Restore into a cluster without tables, whose time is then moved ahead, and copy the data from there with pg_dump.");
         }
-        clock.advancePast(backup);
+        meta.advancePast(backup);
         log.warn("a restore moved the oracle's time ahead to={}", time);
         Events.warning(env, "clock", "a restore moved the oracle's time ahead to " + time);
     }

@@ -11,7 +11,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.host.LockHost;
-import io.quorate.sql.lock.host.SingleNodeAuthority;
 import io.quorate.sql.lock.host.TermStart;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockSpace;
@@ -82,8 +81,7 @@ public final class ClusterLocks {
         this.meta = meta;
         this.oracle = oracle;
         this.waitGraph = waitGraph;
-        LockAuthority replicated = meta.lockAuthority();
-        authority = replicated != null ? replicated : new SingleNodeAuthority(env.node(), oracle);
+        authority = meta.lockAuthority();
         tables = newPart(LockSpace.TABLES);
         advisory = newPart(LockSpace.ADVISORY);
         ids = new ClusterIds(env, oracle, authority, tables.host(), tables.client());

@@ -32,10 +32,9 @@ public final class LinksView {
                 context -> rows(meta.membership(), context));
     }
 
-    private static List<@Nullable Object[]> rows(
-            @Nullable ClusterNodes nodes, SystemContext context) {
+    private static List<@Nullable Object[]> rows(ClusterNodes nodes, SystemContext context) {
         Principal.of(context).requireMonitor("links");
-        ClusterHealth health = nodes == null ? ClusterHealth.EMPTY : nodes.clusterHealth();
+        ClusterHealth health = nodes.clusterHealth();
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (ClusterHealth.Link link : health.links()) {
             Long micros = link.roundTripMicros();

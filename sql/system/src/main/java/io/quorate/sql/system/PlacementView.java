@@ -45,8 +45,8 @@ public final class PlacementView {
 
     private PlacementView(RegionClient client, ClusterMeta meta) {
         ClusterNodes membership = meta.membership();
-        map = membership == null ? ClusterMap.ofIds(meta.nodes()) : membership.map();
-        liveness = membership == null ? Map.of() : NodeStatus.livenessOf(membership.status());
+        map = membership.map();
+        liveness = NodeStatus.livenessOf(membership.status());
         for (RegionStatus status : client.describe(KeyRange.ALL)) {
             regions.put(status.region().range().start(), status);
         }

@@ -87,11 +87,8 @@ public final class Announcements {
         List<NodeId> nodes = meta.nodes();
         Map<NodeId, Promise<Boolean>> told = Map.of();
         LockAuthority authority = meta.lockAuthority();
-        NodeId leader = authority == null ? null : authority.leader();
-        if (authority != null
-                && leader != null
-                && rows != null
-                && oracle.lastSeen().isBefore(commit)) {
+        NodeId leader = authority.leader();
+        if (leader != null && rows != null && oracle.lastSeen().isBefore(commit)) {
             if (leader.equals(env.node())) {
                 drawHere(authority);
             } else {

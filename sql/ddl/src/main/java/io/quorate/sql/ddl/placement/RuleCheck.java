@@ -63,9 +63,6 @@ public record RuleCheck(ClusterMeta meta) {
     /// Describes the nodes that a rule lacks; null if it has enough.
     @Nullable String shortageOf(PlacementRule rule, boolean countsDead) {
         ClusterNodes membership = meta.membership();
-        if (membership == null) {
-            return null;
-        }
         ClusterMap map = membership.currentMap();
         Map<NodeId, Liveness> liveness = NodeStatus.livenessOf(membership.status());
         List<NodeId> admitted = rule.admittedIn(map);

@@ -21,7 +21,6 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.ddl.placement.StorageClaim.Kind;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -219,13 +218,10 @@ public record StoragePlacement(
 
     /// Lists the active members that a rule admits.
     private List<NodeStatus> nodesIn(PlacementRule rule) {
-        ClusterNodes membership = meta.membership();
-        return membership == null
-                ? List.of()
-                : membership.status().stream()
-                        .filter(each -> each.node().state() == NodeRecord.State.ACTIVE)
-                        .filter(each -> rule.admits(each.node().zone()))
-                        .toList();
+        return meta.membership().status().stream()
+                .filter(each -> each.node().state() == NodeRecord.State.ACTIVE)
+                .filter(each -> rule.admits(each.node().zone()))
+                .toList();
     }
 
     /// Lists the claims that are no longer needed. An exact claim is needed while its transaction

@@ -10,7 +10,6 @@ import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.placement.InheritedRules;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.tso.api.ClusterNodes;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -119,11 +118,8 @@ public final class PlacementOptions {
     /// Throws 22023 for a name that is too long, and warns of a zone that no node has.
     private static void checkZone(String zone, ClusterMeta meta, Consumer<String> warnings) {
         requireShort(TablePlacement.LEADER_ZONE, zone);
-        ClusterNodes membership = meta.membership();
-        if (membership == null
-                || membership.map().nodes().values().stream()
-                        .noneMatch(
-                                node -> node.isMember() && ZonePaths.contains(zone, node.zone()))) {
+        if (meta.membership().map().nodes().values().stream()
+                .noneMatch(node -> node.isMember() && ZonePaths.contains(zone, node.zone()))) {
             warnings.accept("no node is in zone \"" + zone + "\"; it has no effect until one is");
         }
     }

@@ -35,7 +35,6 @@ import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.tso.api.ClusterNodes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -273,17 +272,14 @@ public final class RegionAdmin {
 
     /// The live nodes that a rule admits, in order of id. All members where there is none, or their state is unknown.
     private List<NodeId> liveNodes(PlacementRule rule) {
-        ClusterNodes membership = meta.membership();
         List<NodeId> live =
-                membership == null
-                        ? List.of()
-                        : membership.status().stream()
-                                .filter(each ->
-                                        each.liveness() == NodeStatus.Liveness.LIVE
-                                                && each.node().state() == NodeRecord.State.ACTIVE)
-                                .filter(each -> rule.admits(each.node().zone()))
-                                .map(each -> each.node().id())
-                                .toList();
+                meta.membership().status().stream()
+                        .filter(each ->
+                                each.liveness() == NodeStatus.Liveness.LIVE
+                                        && each.node().state() == NodeRecord.State.ACTIVE)
+                        .filter(each -> rule.admits(each.node().zone()))
+                        .map(each -> each.node().id())
+                        .toList();
         return (live.isEmpty() ? meta.nodes() : live).stream().sorted().toList();
     }
 
@@ -312,8 +308,7 @@ public final class RegionAdmin {
     }
 
     private void requireAdmitted(NodeId target, TableDescriptor table, DdlSession session) {
-        ClusterNodes membership = meta.membership();
-        NodeRecord node = membership == null ? null : membership.map().nodes().get(target);
+        NodeRecord node = meta.membership().map().nodes().get(target);
         Schema schema = session.changes().known();
         PlacementRule rule =
                 InheritedRules.ofTable(table, schema, InheritedRules.ofDatabase(schema));
@@ -367,10 +362,8 @@ public final class RegionAdmin {
     }
 
     private boolean needsReplica(Move move) {
-        ClusterNodes membership = meta.membership();
-        return membership != null
-                && !move.region().replicas().contains(move.target())
-                && membership.status().stream()
+        return !move.region().replicas().contains(move.target())
+                && meta.membership().status().stream()
                         .anyMatch(node ->
                                 node.node().id().equals(move.target())
                                         && node.liveness() == NodeStatus.Liveness.LIVE);

@@ -80,11 +80,7 @@ public final class TableReplicas {
 
     /// Throws 22023 unless the cluster can have this many replicas.
     public static void requireNodes(int replicas, ClusterMeta meta) {
-        ClusterNodes membership = meta.membership();
-        int nodes =
-                membership == null
-                        ? meta.nodes().size()
-                        : membership.currentMap().nodesIn(NodeRecord.State.ACTIVE).size();
+        int nodes = meta.membership().currentMap().nodesIn(NodeRecord.State.ACTIVE).size();
         if (replicas > nodes) {
             throw new QuorateException(
                             ErrorCode.INVALID_PARAMETER_VALUE,

@@ -6,7 +6,6 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.tso.api.ClusterNodes;
 import java.util.List;
 
 /// Makes the nodes of the previous release read zones as paths during a rolling upgrade.
@@ -43,9 +42,7 @@ public record ZoneLevelsUpgrade(SchemaManager schemas, ClusterMeta meta) impleme
     }
 
     private boolean hasPaths() {
-        ClusterNodes membership = meta.membership();
-        return membership != null
-                && membership.map().nodes().values().stream()
-                        .anyMatch(node -> node.isMember() && node.zone().contains("/"));
+        return meta.membership().map().nodes().values().stream()
+                .anyMatch(node -> node.isMember() && node.zone().contains("/"));
     }
 }

@@ -9,7 +9,8 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.Jobs;
-import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.internal.ClockOffsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +45,7 @@ public final class CronScheduler implements JobSource {
 
     private final Env env;
     private final SchemaManager schemas;
-    private final @Nullable ClusterClock clusterClock;
+    private final ClusterMeta meta;
     private final Jobs jobs;
     private final BooleanSupplier runsHere;
     private final Sessions sessions;
@@ -70,13 +70,13 @@ public final class CronScheduler implements JobSource {
     /// @param runsHere whether this node is the one that starts runs
     public CronScheduler(
             SchemaManager schemas,
-            @Nullable ClusterClock clusterClock,
+            ClusterMeta meta,
             Jobs jobs,
             BooleanSupplier runsHere,
             Sessions sessions) {
         env = schemas.env();
         this.schemas = schemas;
-        this.clusterClock = clusterClock;
+        this.meta = meta;
         this.jobs = jobs;
         this.runsHere = runsHere;
         this.sessions = sessions;
@@ -232,8 +232,7 @@ public final class CronScheduler implements JobSource {
     /// use up future times, and a slow one would find the present used up.
     private long nowMillis() {
         long ownMillis = env.clock().wallMillis();
-        ClusterClock.Offsets own =
-                clusterClock == null ? null : clusterClock.offsets().get(env.node());
+        ClockOffsets own = meta.clockOffsets().get(env.node());
         return own == null || Math.abs(own.clockMillis()) <= CLOCK_OFFSET_MILLIS_MAX
                 ? ownMillis
                 : ownMillis - own.clockMillis();

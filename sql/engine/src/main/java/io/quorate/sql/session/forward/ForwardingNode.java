@@ -11,7 +11,6 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.runner.Fact;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.tso.api.ClusterNodes;
 import io.quorate.txn.internal.LeafTransactions;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -73,8 +72,7 @@ public final class ForwardingNode {
     /// A hold lowers the newest version that a node records, so a node with a lower one than this node may run either release.
     /// A node of another release that passes this test does not serve the call, and the statement then runs here.
     private boolean runsOtherRelease(NodeId node) {
-        ClusterNodes members = meta.membership();
-        Map<NodeId, NodeRecord> records = members == null ? Map.of() : members.map().nodes();
+        Map<NodeId, NodeRecord> records = meta.membership().map().nodes();
         NodeRecord other = records.get(node);
         NodeRecord own = records.get(env.node());
         return other != null

@@ -14,7 +14,6 @@ import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.tso.api.ClusterNodes;
 import io.quorate.txn.internal.TransactionManager;
 import java.util.Iterator;
 import java.util.List;
@@ -35,8 +34,7 @@ public record ClusterFunctions(
         long startMicros) {
     /// Returns the number by which clients tell this cluster from others.
     public long systemIdentifier() {
-        ClusterNodes membership = meta.membership();
-        return membership == null ? 0 : membership.map().id() & Long.MAX_VALUE;
+        return meta.membership().map().id() & Long.MAX_VALUE;
     }
 
     /// There is no control file, so only the identifier has a value.

@@ -1,6 +1,5 @@
 package io.quorate.sql.session.service;
 
-import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.ddl.restore.History;
@@ -10,10 +9,8 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
-import io.quorate.tso.internal.ClusterClock;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,7 +66,7 @@ public final class SnapshotNames {
         if (millis <= 0) {
             throw refused(time, "is before 1970");
         }
-        ClockHistory history = historyOf(past.schemas().env(), past.meta(), now);
+        ClockHistory history = past.meta().clockHistory();
         ClockHistory.Period skew = history.skewAt(millis);
         // An interval is true as long as the oracle's offset is the same at both of its ends.
         ClockHistory.Period origin = moment.isRelative() ? history.skewAt(now.millis()) : null;
@@ -87,20 +84,6 @@ public final class SnapshotNames {
             throw refused(time, "is in the future");
         }
         return Timestamp.of(millis, 0);
-    }
-
-    /// Where the oracle keeps no history yet, only its present offset from this node's clock is known.
-    private static ClockHistory historyOf(Env env, ClusterMeta meta, Timestamp now) {
-        long wallMillis = env.clock().wallMillis();
-        ClusterClock clock = ClusterClock.of(meta);
-        if (clock == null) {
-            return ClockHistory.EMPTY;
-        }
-        ClockHistory history = clock.history();
-        return history != null
-                ? history
-                : ClockHistory.EMPTY.with(
-                        new ClockHistory.Sample(now.millis(), wallMillis, false), 0);
     }
 
     /// @param micros since 2000

@@ -28,12 +28,10 @@ import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
-import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.ClockOffsets;
 import io.quorate.tso.internal.ClusterSurvey;
-import io.quorate.tso.internal.ClusterUpgrade;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -99,13 +97,12 @@ final class NodeStatements {
 
     /// Tests the links first, so that a script sees one that has just broken. Also works without a majority.
     private ClusterSurvey survey() {
-        ClusterNodes membership = membership();
-        ClusterClock clock = ClusterClock.of(meta);
+        ClusterNodes membership = meta.membership();
         return new ClusterSurvey(
                 env.node(),
                 new Diagnosis(membership.probeHealth()),
                 membership.health(),
-                clock == null ? Map.of() : clock.offsets(),
+                meta.clockOffsets(),
                 ComputedDataJobs.problemsIn(schemas.leases().current()));
     }
 
@@ -125,7 +122,7 @@ final class NodeStatements {
     UtilityResult show() {
         ClusterSurvey survey = survey();
         Diagnosis diagnosis = survey.diagnosis();
-        long version = membership().map().version();
+        long version = meta.membership().map().version();
         List<@Nullable Object[]> rows = new ArrayList<>();
         Set<NodeId> holders = upgradeHolders(survey.nodes());
         for (NodeHealth health : survey.nodes()) {
@@ -136,7 +133,7 @@ final class NodeStatements {
             Integer unavailable = health.unavailable();
             NodeHealth.Use use = health.use();
             NodeHealth.Host host = health.host();
-            ClusterClock.Offsets offsets = survey.clocks().get(node.id());
+            ClockOffsets offsets = survey.clocks().get(node.id());
             ClusterHealth.Member member = diagnosis.health().member(node.id());
             ClusterHealth.Vitals vitals = member == null ? null : member.vitals();
             ClusterHealth.Fault handicap = member == null ? null : member.handicap();
@@ -183,20 +180,21 @@ final class NodeStatements {
     }
 
     private Set<NodeId> upgradeHolders(List<NodeHealth> nodes) {
-        ClusterUpgrade upgrade = ClusterUpgrade.of(meta);
         List<NodeId> answering =
                 nodes.stream()
                         .filter(health -> health.state().isAnswering())
                         .map(health -> health.status().node().id())
                         .toList();
-        return upgrade == null ? Set.of() : upgrade.holdersAmong(answering);
+        return meta.membership().holdersAmong(answering);
     }
 
     /// Returns once the node has begun. Needs no majority.
     String drain(UtilityStatement.DrainNode drain) {
         requireOwnTransaction("ALTER NODE");
         NodeRecord node =
-                drain.node() < 1 ? null : membership().map().nodes().get(new NodeId(drain.node()));
+                drain.node() < 1
+                        ? null
+                        : meta.membership().map().nodes().get(new NodeId(drain.node()));
         if (node == null || !node.isMember()) {
             throw undefined(drain.node());
         }
@@ -224,7 +222,7 @@ final class NodeStatements {
 
     String alter(UtilityStatement.AlterNode alter) {
         requireOwnTransaction("ALTER NODE");
-        ClusterNodes membership = membership();
+        ClusterNodes membership = meta.membership();
         if (alter.node() < 1
                 || !membership.currentMap().nodes().containsKey(new NodeId(alter.node()))) {
             throw undefined(alter.node());
@@ -243,8 +241,7 @@ final class NodeStatements {
     String upgradeCluster(SessionScope session) {
         String command = "ADMIN UPGRADE CLUSTER";
         requireOwnTransaction(command);
-        ClusterUpgrade upgrade = ClusterUpgrade.of(meta);
-        if (upgrade == null || !upgrade.confirmUpgrade()) {
+        if (!meta.membership().confirmUpgrade()) {
             session.warn("01000", "the cluster is already at version " + env.clusterVersion());
         }
         return command;
@@ -266,14 +263,5 @@ final class NodeStatements {
     private static QuorateException undefined(int node) {
         return new QuorateException(ErrorCode.UNDEFINED_OBJECT, "node " + node + " does not exist")
                 .withHint("SHOW NODES lists the nodes.");
-    }
-
-    private ClusterNodes membership() {
-        ClusterNodes membership = meta.membership();
-        if (membership == null) {
-            throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED, "this engine runs on a fixed list of nodes");
-        }
-        return membership;
     }
 }

@@ -23,7 +23,6 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.version.RequiredVersion;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.tso.api.ClusterNodes;
 import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
@@ -141,9 +140,7 @@ public final class ClusterStages implements Stages {
 
     /// The nodes that miss their heartbeats with this one. Not even the first query waits for them.
     private static List<NodeId> unreachableNodes(Env env, ClusterMeta meta) {
-        ClusterNodes membership = meta.membership();
-        ClusterHealth health =
-                membership == null ? ClusterHealth.EMPTY : membership.clusterHealth();
+        ClusterHealth health = meta.membership().clusterHealth();
         return health.members().keySet().stream()
                 .filter(node -> !health.areConnected(env.node(), node))
                 .toList();

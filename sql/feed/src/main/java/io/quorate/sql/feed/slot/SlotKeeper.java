@@ -17,8 +17,8 @@ import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.internal.ClusterDefaults;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.TableLockMode;
+import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.ClusterClock;
 import io.quorate.tso.internal.RunningTime;
 import io.quorate.txn.api.Graveyard;
 import java.time.Duration;
@@ -55,7 +55,7 @@ public final class SlotKeeper implements Graveyard {
     private final SlotStore slots;
     private final ChangeLog changes;
     private final SlotGauges gauges;
-    private final @Nullable ClusterClock clock;
+    private final ClusterMeta meta;
 
     public SlotKeeper(
             Graveyard others,
@@ -64,10 +64,10 @@ public final class SlotKeeper implements Graveyard {
             ChangeLog changes,
             DiskShortage disks,
             LongSupplier retentionMillis,
-            @Nullable ClusterClock clock) {
+            ClusterMeta meta) {
         this.disks = disks;
         this.retentionMillis = retentionMillis;
-        this.clock = clock;
+        this.meta = meta;
         this.others = others;
         this.schemas = schemas;
         this.slots = slots;
@@ -81,7 +81,7 @@ public final class SlotKeeper implements Graveyard {
         List<Slot> found = slots.all();
         long now = found.isEmpty() ? 0 : changes.readable();
         SlotTime time =
-                new SlotTime(now, found.isEmpty() ? RunningTime.UNBROKEN : RunningTime.read(clock));
+                new SlotTime(now, found.isEmpty() ? RunningTime.UNBROKEN : meta.runningTime());
         long windowMillis = Math.max(keptMillis, retentionMillis.getAsLong());
         List<Slot> kept =
                 found.stream()

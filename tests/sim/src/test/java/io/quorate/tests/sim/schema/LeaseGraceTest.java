@@ -6,7 +6,6 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.ClusterClock;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +36,7 @@ class LeaseGraceTest {
                 oracle.env(),
                 () -> {
                     ClusterMeta meta = oracle.tso().meta();
-                    ClusterClock.of(meta).advancePast(Timestamp.of(last.millis() + 60_000, 0));
+                    meta.advancePast(Timestamp.of(last.millis() + 60_000, 0));
                     while (!meta.raiseMinimumSchemaVersion(SCHEMA_VERSION + 1).isEmpty()) {
                         oracle.env().tasks().sleepNanos(10_000_000);
                     }
