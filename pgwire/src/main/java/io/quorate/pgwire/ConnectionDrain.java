@@ -5,7 +5,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.TransactionStatus;
-import io.quorate.sql.internal.LockingSession;
 import java.util.function.Supplier;
 
 /// Decides when a drain ends one connection. Owned by the connection's thread.
@@ -93,7 +92,7 @@ final class ConnectionDrain {
     /// and would not notice the loss.
     private boolean isInUse() {
         return session.transactionStatus() != TransactionStatus.IDLE
-                || (session instanceof LockingSession locking && locking.holdsAdvisoryLocks());
+                || session.holdsAdvisoryLocks();
     }
 
     private static QuorateException ended() {

@@ -15,8 +15,6 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
-import io.quorate.sql.internal.notice.NoticeSender;
-import io.quorate.sql.internal.pipeline.PipelinedSession;
 import io.quorate.sql.internal.replication.ReplicationSession;
 import java.util.List;
 import java.util.Map;
@@ -79,18 +77,14 @@ final class Conversation {
         portals = new Portals(session);
         copies = new CopyFlow(io, reply);
         pipeline = new MessagePipeline(session, io, this::find);
-        if (session instanceof PipelinedSession pipelined) {
-            pipelined.setPipeline(pipeline);
-        }
-        if (session instanceof NoticeSender sender) {
-            sender.sendNoticesTo(notice -> {
-                // During a stream, a ReplicationFlow may write from another thread.
-                synchronized (reply) {
-                    reply.notice(notice);
-                    io.send(reply.buffer());
-                }
-            });
-        }
+        session.setPipeline(pipeline);
+        session.sendNoticesTo(notice -> {
+            // During a stream, a ReplicationFlow may write from another thread.
+            synchronized (reply) {
+                reply.notice(notice);
+                io.send(reply.buffer());
+            }
+        });
     }
 
     /// Waits for the client's next message, and sends notifications meanwhile. Throws when an idle timeout expires or
@@ -454,9 +448,7 @@ final class Conversation {
 
     /// Some drivers do not read while they send COPY data. Notices would fill the socket and block both sides.
     private String receive(Outcome.CopyIn copy) {
-        return session instanceof NoticeSender sender
-                ? sender.holdingNotices(() -> copies.receive(copy.sink()))
-                : copies.receive(copy.sink());
+        return session.holdingNotices(() -> copies.receive(copy.sink()));
     }
 
     private void complete(Outcome outcome) {

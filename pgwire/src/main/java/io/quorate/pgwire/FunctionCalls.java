@@ -8,7 +8,6 @@ import io.quorate.pgwire.message.FrontendMessage;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session;
-import io.quorate.sql.internal.call.FunctionCallSession;
 
 /// Answers the FunctionCall message, by which drivers read and write large objects.
 final class FunctionCalls {
@@ -20,17 +19,11 @@ final class FunctionCalls {
             Session session,
             ReplyWriter reply,
             Runnable sendNotices) {
-        if (!(session instanceof FunctionCallSession calls)) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "the function call protocol is not supported")
-                    .withHint("Call the function in a SELECT.");
-        }
         // The conversion of the result can fail, so the call must not commit before it.
         if (session.clientEncoding().isUtf8()) {
             session.expectSync();
         }
-        Prepared prepared = calls.prepareCall(call.oid());
+        Prepared prepared = session.prepareCall(call.oid());
         FrontendMessage.Bind arguments = call.arguments();
         checkCounts(arguments, prepared.parameterTypes().length);
         ByteWriter encoded = new ByteWriter();

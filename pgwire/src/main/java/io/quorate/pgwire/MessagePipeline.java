@@ -1,11 +1,11 @@
 package io.quorate.pgwire;
 
 import io.quorate.pgwire.message.FrontendMessage;
+import io.quorate.sql.api.Pipeline;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
-import io.quorate.sql.internal.pipeline.Pipeline;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;

@@ -244,14 +244,12 @@ final class PgConnection implements Client {
                 new LoginLog.Attempt(via, user, login.database(), origin.address());
         try {
             Session session = logIn(startup, login);
-            if (session != null && engine instanceof LoginLog.Source source) {
-                source.loginLog().accepted(attempt, session.processId());
+            if (session != null) {
+                engine.loginLog().accepted(attempt, session.processId());
             }
             return session;
         } catch (QuorateException refused) {
-            if (engine instanceof LoginLog.Source source) {
-                source.loginLog().refused(attempt, refused.code());
-            }
+            engine.loginLog().refused(attempt, refused.code());
             reply.error("FATAL", engine.diagnose(refused));
             return null;
         }

@@ -86,12 +86,8 @@ import org.slf4j.event.Level;
 
 /// The SQL engine of a node. It assembles, starts and stops its parts, and hands each call to the
 /// part that answers it.
-public final class QuorateSql
-        implements SqlEngine,
-                LoginLog.Source,
-                LoginPath.Source,
-                TransactionTrace.Source,
-                AutoCloseable {
+public final class QuorateSql implements SqlEngine, LoginPath.Source, AutoCloseable {
+
     /// The database that a cluster begins with.
     public static final String DATABASE = DatabaseDescriptor.FIRST_NAME;
 
@@ -463,8 +459,6 @@ public final class QuorateSql
         loginPolicy.resetRules();
     }
 
-    /// For Quorate's own modules, as [#loginLog].
-    @Override
     public void exportTracesTo(TransactionTrace.Exporter exporter) {
         services.monitor().exportTracesTo(exporter);
     }

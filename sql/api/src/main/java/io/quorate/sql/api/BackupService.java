@@ -2,8 +2,6 @@ package io.quorate.sql.api;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Fixed;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
@@ -32,9 +30,7 @@ public interface BackupService {
     void release(long backup);
 
     /// The encoded periods in which the oracle's time was not the wall time.
-    default ByteSlice clockHistory() {
-        return ByteSlice.EMPTY;
-    }
+    ByteSlice clockHistory();
 
     /// A backup's catalog without the placement rules that the cluster cannot meet.
     ///
@@ -63,16 +59,10 @@ public interface BackupService {
     void finishRestore(Point point, VersionPage catalog);
 
     /// Carries one encoded call of a restore of a single database or table, and returns its reply.
-    default ByteSlice restorePart(ByteSlice call) {
-        throw new QuorateException(
-                ErrorCode.FEATURE_NOT_SUPPORTED, "this service restores only whole clusters");
-    }
+    ByteSlice restorePart(ByteSlice call);
 
-    /// Carries one encoded call that runs a backup or restore as a job, and returns its reply. A release without jobs
-    /// answers with PROTOCOL_VIOLATION.
-    default ByteSlice controlJob(ByteSlice call) {
-        throw new QuorateException(ErrorCode.PROTOCOL_VIOLATION, "this service runs no jobs");
-    }
+    /// Carries one encoded call that runs a backup or restore as a job, and returns its reply.
+    ByteSlice controlJob(ByteSlice call);
 
     /// A timestamp that a backup covers.
     record Point(@Fixed long backup, Timestamp at) {}

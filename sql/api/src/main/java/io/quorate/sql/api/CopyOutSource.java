@@ -16,14 +16,7 @@ public interface CopyOutSource {
 
     /// Passes pieces to the sink for as long as it returns true. Returns false after the last piece. The buffer
     /// that holds a piece is reused for the next one.
-    default boolean nextWhile(Predicate<PiecedBytes> sink) {
-        for (ByteSlice piece = next(); piece != null; piece = next()) {
-            if (!sink.test(PiecedBytes.of(piece))) {
-                return true;
-            }
-        }
-        return false;
-    }
+    boolean nextWhile(Predicate<PiecedBytes> sink);
 
     /// The command tag, once `next` gave null.
     String tag();

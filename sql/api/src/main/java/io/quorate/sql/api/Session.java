@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.text.CharacterEncoding;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,14 @@ public interface Session extends AutoCloseable {
 
     /// Plans one statement of a script.
     Prepared prepare(ScriptStatement statement);
+
+    /// Prepares the protocol's FunctionCall: a query that has the function's arguments as its
+    /// parameters, and returns its result. The unnamed statement stays.
+    Prepared prepareCall(int functionOid);
+
+    /// Lets the session run the statements of a client's pipeline together. Call it before the first
+    /// statement.
+    default void setPipeline(Pipeline pipeline) {}
 
     /// Makes a portal that can be executed. `binary` says of each value whether it is in the type's
     /// binary form; null values are SQL's NULL.
@@ -96,6 +105,10 @@ public interface Session extends AutoCloseable {
 
     TransactionStatus transactionStatus();
 
+    default boolean holdsAdvisoryLocks() {
+        return false;
+    }
+
     /// Carries out what a client asks for at once, by calls of this session and its portals. Only in here do [#cancel]
     /// and `statement_timeout` end anything.
     <T> T attend(Supplier<T> request);
@@ -108,6 +121,14 @@ public interface Session extends AutoCloseable {
 
     /// Notices raised since the last call, to be sent before the reply they belong to.
     List<Notice> takeNotices();
+
+    /// Sends later notices to `client` as they are raised. It may block, and must not throw.
+    default void sendNoticesTo(Consumer<Notice> client) {}
+
+    /// Delays the notices of `work` until it ends, as far as memory allows.
+    default <T> T holdingNotices(Supplier<T> work) {
+        return work.get();
+    }
 
     /// The notifications that have arrived on the channels it listens on; none inside a transaction block.
     /// [Client#wake] announces them. If this throws, some were lost and the connection must end.

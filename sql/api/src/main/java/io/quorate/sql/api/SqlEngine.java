@@ -1,7 +1,7 @@
 package io.quorate.sql.api;
 
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.memory.HeapBudget;
+import io.quorate.sql.internal.LoginLog;
 import java.util.Map;
 
 /// SQL on one node.
@@ -12,13 +12,11 @@ public interface SqlEngine {
     Session open(String user, String database, Map<String, String> settings, Client client);
 
     /// Forwards a cancel request to the node that has the session, which checks [Client#hasCancelKey].
-    /// Throws CONNECTION_FAILURE if that node does not answer. An engine without peers does nothing.
-    default void forwardCancel(int processId, int key) {}
+    /// Throws CONNECTION_FAILURE if that node does not answer.
+    void forwardCancel(int processId, int key);
 
     /// Completes an error on its way to a client with what the node knows of its cause. Never blocks.
-    default QuorateException diagnose(QuorateException error) {
-        return error;
-    }
+    QuorateException diagnose(QuorateException error);
 
     /// A session for this process itself.
     default Session open(String user, String database, Map<String, String> settings) {
@@ -26,7 +24,7 @@ public interface SqlEngine {
     }
 
     /// What its clients may hold.
-    default ClientLimits limits() {
-        return ClientLimits.of(HeapBudget.ofThisProcess());
-    }
+    ClientLimits limits();
+
+    LoginLog loginLog();
 }

@@ -6,11 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Records logins while `log_connections` is on.
 public interface LoginLog {
-    /// An engine that has such a log.
-    interface Source {
-        LoginLog loginLog();
-    }
-
     /// What a client claims to be. None of its texts is verified.
     ///
     /// @param via `sql`, `console`, or `node_key` for SQL with a node's certificate

@@ -98,6 +98,11 @@ public final class BackupSession implements Session {
     }
 
     @Override
+    public Prepared prepareCall(int functionOid) {
+        throw noSql();
+    }
+
+    @Override
     public @Nullable Prepared prepared(String name) {
         return names.contains(name) ? new Call() : null;
     }

@@ -9,6 +9,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.text.CharacterEncoding;
 import io.quorate.common.trace.TraceLevel;
 import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.api.Pipeline;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session.Notice;
@@ -18,12 +19,7 @@ import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.function.resolve.Functions;
-import io.quorate.sql.internal.LockingSession;
-import io.quorate.sql.internal.call.FunctionCallSession;
 import io.quorate.sql.internal.login.InternalClient;
-import io.quorate.sql.internal.notice.NoticeSender;
-import io.quorate.sql.internal.pipeline.Pipeline;
-import io.quorate.sql.internal.pipeline.PipelinedSession;
 import io.quorate.sql.internal.replication.ReplicationSession;
 import io.quorate.sql.monitor.SessionRecorder;
 import io.quorate.sql.monitor.StatementMonitor;
@@ -71,12 +67,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session on this node: the calls of the protocol, each handed to the part that does the work.
-public final class SqlSession
-        implements PipelinedSession,
-                ReplicationSession,
-                LockingSession,
-                NoticeSender,
-                FunctionCallSession {
+public final class SqlSession implements ReplicationSession {
     private final Clock clock;
     private final Functions builtIns;
     private final Trace trace;

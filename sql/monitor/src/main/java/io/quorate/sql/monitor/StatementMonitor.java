@@ -108,7 +108,7 @@ public final class StatementMonitor {
         waitListeners.add(listener);
     }
 
-    /// See [TransactionTrace.Source].
+    /// Exports finished traces. From now on a sampled `traceparent` starts a trace too.
     public void exportTracesTo(TransactionTrace.Exporter newExporter) {
         exporter = newExporter;
     }

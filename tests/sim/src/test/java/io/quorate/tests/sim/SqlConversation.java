@@ -4,11 +4,10 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.CopyInSink;
+import io.quorate.sql.api.Pipeline;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session;
-import io.quorate.sql.internal.pipeline.Pipeline;
-import io.quorate.sql.internal.pipeline.PipelinedSession;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,13 +52,12 @@ public final class SqlConversation implements AutoCloseable {
 
     public SqlConversation(Session session) {
         this.session = session;
-        ((PipelinedSession) session)
-                .setPipeline(_ -> {
-                    Runnable due = beforeLookAhead;
-                    beforeLookAhead = () -> {};
-                    due.run();
-                    return following.get();
-                });
+        session.setPipeline(_ -> {
+            Runnable due = beforeLookAhead;
+            beforeLookAhead = () -> {};
+            due.run();
+            return following.get();
+        });
     }
 
     /// Runs once, in the session's thread, when it next asks for the rest of a pipeline.

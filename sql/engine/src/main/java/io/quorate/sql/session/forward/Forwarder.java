@@ -2,9 +2,9 @@ package io.quorate.sql.session.forward;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.api.Pipeline;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.NestedTables;
-import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.nested.PartSender;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.session.forward.ForwardReply.Ran;

@@ -19,13 +19,6 @@ public record TransactionTrace(
         String query,
         List<Entry> spans,
         int droppedSpans) {
-    /// Where the traces of a node's sessions come from.
-    public interface Source {
-        /// From now on a sampled `traceparent` starts a trace too.
-        ///
-        void exportTracesTo(Exporter exporter);
-    }
-
     /// Gets each finished trace, and must not block.
     public interface Exporter {
         /// @param states the `tracestate` of each caller that gave one

@@ -4,12 +4,11 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.CopyInSink;
+import io.quorate.sql.api.Pipeline.Upcoming;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
-import io.quorate.sql.internal.pipeline.Pipeline.Upcoming;
-import io.quorate.sql.internal.pipeline.PipelinedSession;
 import java.math.BigDecimal;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ final class SimClient {
     SimClient(Session session, NodeMeter meter) {
         this.session = session;
         this.meter = meter;
-        ((PipelinedSession) session).setPipeline(_ -> following.iterator());
+        session.setPipeline(_ -> following.iterator());
     }
 
     void setAutoCommit(boolean commits) {

@@ -1,8 +1,6 @@
-package io.quorate.sql.internal.pipeline;
+package io.quorate.sql.api;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.sql.api.Prepared;
-import io.quorate.sql.api.Session;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
