@@ -424,7 +424,7 @@ public final class RaftStore implements Closeable {
         components.onStop(placement::stop);
     }
 
-    /// Connects placement with the layers that know the keys. Not a stable API.
+    /// Connects placement with the layers that know the keys.
     public RegionPlacement regionPlacement() {
         return regionPlacement;
     }
@@ -436,7 +436,7 @@ public final class RaftStore implements Closeable {
     }
 
     /// Returns the groups that this store leads and whose replicas break their placement rule, each with a description. Asks no
-    /// other node. Empty before [#place]. Not a stable API.
+    /// other node. Empty before [#place].
     public Map<GroupId, String> unmetRules() {
         PlacementLoop placing = placement;
         return placing == null ? Map.of() : placing.unmetRules();
@@ -455,13 +455,13 @@ public final class RaftStore implements Closeable {
     }
 
     /// Whether a group still waits for this store since it started, lost data or was cut off. An intact replica of a group without a
-    /// live majority does not count, because it cannot catch up. Asks the other members until the store has caught up. Not a stable API.
+    /// live majority does not count, because it cannot catch up. Asks the other members until the store has caught up.
     public boolean isCatchingUp() {
         PlacementLoop placing = placement;
         return placing == null || placing.isCatchingUp();
     }
 
-    /// The members' disks, pauses and links, as of the last heartbeats. Never blocks; empty before [#place]. Not a stable API.
+    /// The members' disks, pauses and links, as of the last heartbeats. Never blocks; empty before [#place].
     public ClusterHealth clusterHealth() {
         return monitor.view();
     }
@@ -471,7 +471,7 @@ public final class RaftStore implements Closeable {
         return monitor.probe();
     }
 
-    /// Connects the model of health with the layers above. Not a stable API.
+    /// Connects the model of health with the layers above.
     public HealthModel healthModel() {
         return monitor;
     }
@@ -492,7 +492,7 @@ public final class RaftStore implements Closeable {
         statements = count;
     }
 
-    /// Sets how much heap the index of the log may take for members that are away. Not a stable API.
+    /// Sets how much heap the index of the log may take for members that are away.
     public void limitLogIndex(long bytes) {
         logRoom.limitIndex(bytes);
     }
@@ -527,7 +527,7 @@ public final class RaftStore implements Closeable {
     }
 
     /// Proposes entries to groups of this store, which logs them in one write unless they are bulk. That is not atomic: each
-    /// group takes and commits its entry by itself. For Quorate's own modules; the type is internal.
+    /// group takes and commits its entry by itself.
     public void propose(List<Proposal> batch) {
         threads.propose(batch);
     }

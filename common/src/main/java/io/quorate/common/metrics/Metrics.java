@@ -43,7 +43,7 @@ public final class Metrics {
         slowness = measured;
     }
 
-    /// Where regions report the use of keys. For Quorate's own modules.
+    /// Where regions report the use of keys.
     public KeyObserver keys() {
         return keys;
     }

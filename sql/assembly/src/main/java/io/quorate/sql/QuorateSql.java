@@ -138,20 +138,8 @@ public final class QuorateSql implements SqlEngine, LoginPath.Source, AutoClosea
                 regions,
                 new Planner(),
                 NodeMemory.ofHeap(nodes),
-                processors);
-    }
-
-    /// An engine whose clients have the given limits.
-    public QuorateSql(
-            Env env,
-            TransactionManager transactions,
-            TimestampOracle oracle,
-            ClusterMeta meta,
-            RegionClient regions,
-            int nodes,
-            int processors,
-            ClientLimits limits) {
-        this(env, transactions, oracle, meta, regions, nodes, processors, limits, Long.MAX_VALUE);
+                processors,
+                ClientLimits.of(HeapBudget.ofThisProcess()));
     }
 
     /// An engine whose plans allow for tables beyond the cache.
@@ -181,32 +169,8 @@ public final class QuorateSql implements SqlEngine, LoginPath.Source, AutoClosea
                 limits);
     }
 
-    /// An engine that plans as it is told.
-    ///
     /// @param memory what its queries may hold together
-    /// @param processors that it can count on
     public QuorateSql(
-            Env env,
-            TransactionManager transactions,
-            TimestampOracle oracle,
-            ClusterMeta meta,
-            RegionClient regions,
-            Planner planner,
-            NodeMemory memory,
-            int processors) {
-        this(
-                env,
-                transactions,
-                oracle,
-                meta,
-                regions,
-                planner,
-                memory,
-                processors,
-                ClientLimits.of(memory.heap()));
-    }
-
-    private QuorateSql(
             Env env,
             TransactionManager transactions,
             TimestampOracle oracle,
@@ -315,7 +279,7 @@ public final class QuorateSql implements SqlEngine, LoginPath.Source, AutoClosea
     }
 
     /// Which keys stay together, and where they are held and led; null until this node has loaded a schema. The same instance
-    /// while the rules are the same. Its type is internal, so any release may change it.
+    /// while the rules are the same.
     public @Nullable PlacementRules placementRules() {
         Catalog catalog = currentCatalog();
         return catalog == null ? null : placements.rulesOf(catalog);
@@ -395,21 +359,19 @@ public final class QuorateSql implements SqlEngine, LoginPath.Source, AutoClosea
     }
 
     /// Returns how long the threads of the nodes that answer ran and waited for a processor, in each
-    /// step of a period. For Quorate's own modules, as [#loginLog].
+    /// step of a period.
     public List<NodeHistory.CpuStep> cpuHistory(
             long sinceMillis, long untilMillis, long stepMillis) {
         return HistoryFunctions.cpuSteps(env, meta.nodes(), sinceMillis, untilMillis, stepMillis);
     }
 
     /// Returns the work of the storage engines of the nodes that answer, in each step of a period.
-    /// For Quorate's own modules, as [#loginLog].
     public List<NodeHistory.StorageStep> storageHistory(
             long sinceMillis, long untilMillis, long stepMillis) {
         return HistoryFunctions.storageSteps(
                 env, meta.nodes(), sinceMillis, untilMillis, stepMillis);
     }
 
-    /// For Quorate's own modules. Its type is internal, so any release may change it.
     public Jobs jobs() {
         return utilities.tools().jobs();
     }
@@ -442,13 +404,11 @@ public final class QuorateSql implements SqlEngine, LoginPath.Source, AutoClosea
         utilities.logSettings().onLevel(listener);
     }
 
-    /// For Quorate's own modules. Its type is internal, so any release may change it.
     @Override
     public LoginLog loginLog() {
         return new LoginAudit(utilities.logSettings(), schemas::catalog);
     }
 
-    /// For Quorate's own modules, as [#loginLog].
     @Override
     public LoginPath loginPath() {
         return loginPath;
@@ -491,7 +451,7 @@ public final class QuorateSql implements SqlEngine, LoginPath.Source, AutoClosea
         jobs().schedule(cron);
     }
 
-    /// Records this node's history until the result is closed. For Quorate's own modules: its type is internal, so any release may change it.
+    /// Records this node's history until the result is closed.
     ///
     /// @param isDiskLow whether only the disk's reserve is left
     public NodeHistory startHistory(BooleanSupplier isDiskLow) {
@@ -499,7 +459,7 @@ public final class QuorateSql implements SqlEngine, LoginPath.Source, AutoClosea
                 env, this::currentCatalog, services.usage(), services.monitor(), isDiskLow);
     }
 
-    /// Runs subscriptions from now on. For Quorate's own modules: its type is internal, so any release may change it.
+    /// Runs subscriptions from now on.
     public void startSubscriptions(Publisher.Connector connector) {
         publishers = connector;
         Subscriptions.Context context =

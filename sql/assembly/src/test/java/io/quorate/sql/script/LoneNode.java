@@ -14,6 +14,7 @@ import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Metrics;
 import io.quorate.raftstore.founding.ClusterEnv;
 import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.tso.api.ClusterMeta;
@@ -124,7 +125,8 @@ public final class LoneNode extends LoneMeta implements Network, AutoCloseable {
                         store.router(),
                         planner,
                         memory,
-                        PROCESSORS),
+                        PROCESSORS,
+                        ClientLimits.of(memory.heap())),
                 QuorateSql::close);
     }
 

@@ -33,6 +33,10 @@ public final class Uses {
         return of(References.targetsOf(query), schema);
     }
 
+    public static Set<Use> of(CatalogObject object, Schema schema) {
+        return of(object.references().stream().map(Reference::target).toList(), schema);
+    }
+
     public static Set<Use> of(Collection<Target> targets, Schema schema) {
         Set<Use> uses = new LinkedHashSet<>();
         for (Target target : targets) {

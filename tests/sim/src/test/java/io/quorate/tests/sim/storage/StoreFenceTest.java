@@ -88,8 +88,7 @@ final class StoreFenceTest {
         NodeId next = others.getFirst();
         lead(next);
 
-        assertThat(cluster.node(next).tso().oracle().knownSafePoint())
-                .isLessThan(start);
+        assertThat(cluster.node(next).tso().oracle().knownSafePoint()).isLessThan(start);
         assertThat(send(request)).isNotInstanceOf(SendResult.Answered.class);
         losesTimestampRequests = false;
         world.runFor(Duration.ofSeconds(5));
