@@ -1,7 +1,6 @@
 package io.quorate.sql.session;
 
 import io.quorate.common.error.Restart;
-import io.quorate.sql.catalog.RemovedSettings;
 import io.quorate.sql.session.forward.ForwardRequest;
 import io.quorate.sql.session.forward.SessionKey;
 import io.quorate.sql.session.prepared.StatementHandle;
@@ -59,8 +58,7 @@ final class Delegate implements AutoCloseable {
                         services,
                         login,
                         false,
-                        // An older gateway may send a setting that this node lacks.
-                        RemovedSettings.dropFrom(key.settings()),
+                        key.settings(),
                         (schema, path) -> {
                             ObjectNames names = services.catalogFunctions().names(schema, path);
                             return key.hasTemporary() ? new EnumLabels(names) : names;

@@ -54,7 +54,7 @@ final class Traffic {
                     "CREATE INDEX ON member (score) WHERE score % 2 = 0",
                     "INSERT INTO member SELECT i, 'First' || i, i FROM generate_series(1, 30) i",
                     "ALTER TABLE member SPLIT AT (10), (20)");
-            // The new release lacks this setting, and must serve its logins, calls and delegates.
+            // The new release lacks this setting, and must serve its logins and calls.
             client.run(
                     "ALTER SYSTEM SET ddl_read_wait = '41s'",
                     "ALTER ROLE ALL SET ddl_read_wait = '42s'",

@@ -21,7 +21,6 @@ public record Interleaving(String name, List<String> setup, List<String> lines) 
 
     private static final String TITLE = "== ";
     private static final String ANSWER = " => ";
-    private static final String EACH = "each: ";
     private static final String OURS = "   ours";
 
     /// A database under test.
@@ -185,11 +184,6 @@ public record Interleaving(String name, List<String> setup, List<String> lines) 
 
         private Connection connect(char name) {
             Connection connection = database.connect(name - 'a');
-            for (String line : setup) {
-                if (line.startsWith(EACH) && database.isQuorate()) {
-                    require(connection, line.substring(EACH.length()));
-                }
-            }
             processIds.put(
                     name, connection.ask("SET search_path = script; SELECT pg_backend_pid()"));
             return connection;
@@ -221,11 +215,7 @@ public record Interleaving(String name, List<String> setup, List<String> lines) 
         }
 
         private String require(String statements) {
-            return require(observer, statements);
-        }
-
-        private static String require(Connection connection, String statements) {
-            String answer = connection.ask(statements);
+            String answer = observer.ask(statements);
             if (answer.startsWith("ERROR")) {
                 throw new AssertionError(statements + ": " + answer);
             }
