@@ -276,6 +276,14 @@ public record TableDescriptor(
         return kept.size() == columns.size() ? this : withColumns(kept, nextColumnId);
     }
 
+    public ColumnDescriptor columnById(int columnId) {
+        return columns.get(positionOf(columnId));
+    }
+
+    public List<String> columnNames(List<Integer> columnIds) {
+        return columnIds.stream().map(id -> columnById(id).name()).toList();
+    }
+
     /// The positions among [#columns()] of the columns that an index goes by.
     public int[] positionsOf(IndexDescriptor index) {
         int[] positions = new int[index.columnIds().size()];
@@ -527,6 +535,13 @@ public record TableDescriptor(
 
     public TableDescriptor withSchema(String newSchema) {
         return change().schema(newSchema).build();
+    }
+
+    /// With `column` in place of the column that has its id.
+    public TableDescriptor withColumn(ColumnDescriptor column) {
+        List<ColumnDescriptor> changed = new ArrayList<>(columns);
+        changed.set(positionOf(column.id()), column);
+        return withColumns(changed, nextColumnId);
     }
 
     /// With `index` in place of the secondary index that has its oid.

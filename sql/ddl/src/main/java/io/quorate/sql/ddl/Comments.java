@@ -12,12 +12,11 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
-import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
-import io.quorate.sql.ddl.alter.Renames;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -29,7 +28,6 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
-import java.util.Locale;
 
 /// COMMENT ON objects and their parts.
 final class Comments {
@@ -67,7 +65,7 @@ final class Comments {
             case TABLE, VIEW, MATERIALIZED_VIEW, INDEX, SEQUENCE ->
                     new CommentTarget(
                             CommentTarget.RELATION,
-                            relationOid(statement.kind(), name, schema, session),
+                            relationOid(statement.kind(), name, session),
                             0);
             case ROLE -> Roles.commented(String.join(".", name.parts()), session).address();
             case COLUMN -> column(name, schema, session);
@@ -123,48 +121,26 @@ final class Comments {
                         + " does not exist");
     }
 
-    private static long relationOid(
-            ObjectKind kind, QualifiedName name, Schema schema, DdlSession session) {
-        String schemaName = ObjectNames.schemaOf(name);
-        List<String> path = session.searchPath();
-        Relation relation = schema.find(schemaName, name.last(), path);
-        SequenceDescriptor sequence = schema.findSequence(schemaName, name.last(), path);
-        TableDescriptor indexed = schema.findTableOfIndex(schemaName, name.last(), path);
-        ObjectKind actual = null;
-        long oid = 0;
-        if (relation != null) {
+    private static long relationOid(ObjectKind kind, QualifiedName name, DdlSession session) {
+        ObjectKind actual;
+        long oid;
+        if (Relations.find(name, session) instanceof Relation relation) {
             refuseSystem(relation);
-            actual = Renames.kindOf(relation);
+            actual = Relations.kindOf(relation);
             oid = relation.oid();
-        } else if (sequence != null) {
+        } else if (Relations.findSequence(name, session) instanceof SequenceDescriptor sequence) {
             actual = ObjectKind.SEQUENCE;
             oid = sequence.oid();
-        } else if (indexed != null) {
+        } else if (Relations.findIndex(name, session) instanceof Relations.NamedIndex found) {
             actual = ObjectKind.INDEX;
-            oid = indexOid(indexed, name.last());
-        }
-        if (actual == null) {
-            throw noRelation(name);
+            oid = found.index().oid();
+        } else {
+            throw DdlErrors.noRelation(name);
         }
         if (actual != kind) {
-            throw new QuorateException(
-                    ErrorCode.WRONG_OBJECT_TYPE,
-                    "\""
-                            + name.last()
-                            + "\" is not "
-                            + (kind == ObjectKind.INDEX ? "an " : "a ")
-                            + kind.sql().toLowerCase(Locale.ROOT));
+            throw DdlErrors.notA(kind, name.last());
         }
         return oid;
-    }
-
-    private static long indexOid(TableDescriptor table, String name) {
-        for (IndexDescriptor index : table.indexes()) {
-            if (index.name().equals(name)) {
-                return index.oid();
-            }
-        }
-        throw new IllegalStateException("the table was found by this index");
     }
 
     /// The last part of the name is the column.
@@ -235,22 +211,14 @@ final class Comments {
         Relation relation =
                 schema.find(ObjectNames.schemaOf(owner), owner.last(), session.searchPath());
         if (relation == null) {
-            throw noRelation(owner);
+            throw DdlErrors.noRelation(owner);
         }
         return relation;
     }
 
     private static void refuseSystem(Relation relation) {
         if (relation instanceof SystemView) {
-            throw new QuorateException(
-                    ErrorCode.INSUFFICIENT_PRIVILEGE,
-                    "permission denied: \"" + relation.name() + "\" is a system catalog");
+            throw DdlErrors.systemCatalog(relation);
         }
-    }
-
-    private static QuorateException noRelation(QualifiedName name) {
-        return new QuorateException(
-                ErrorCode.UNDEFINED_TABLE,
-                "relation \"" + String.join(".", name.parts()) + "\" does not exist");
     }
 }

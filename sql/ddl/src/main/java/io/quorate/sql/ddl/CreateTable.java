@@ -26,7 +26,6 @@ import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionKeys;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.table.TableBuilder;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.table.UnloggedRelations;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.tso.api.ClusterMeta;
@@ -114,23 +113,18 @@ final class CreateTable {
         ConstraintChanges.refuseRepeatedNames(bound);
         changes.put(parameters.applyTo(builder.withNoInherit(bound)));
         if (!parents.isEmpty()) {
-            parentage.adopt(
-                    TableChanges.current(changes, bound),
-                    statement,
-                    parents,
-                    builder.inheritedColumns());
+            parentage.adopt(changes.current(bound), statement, parents, builder.inheritedColumns());
         }
-        parameters.checkPlacement(TableChanges.current(changes, bound), TablePlacement.NONE, meta);
+        parameters.checkPlacement(changes.current(bound), TablePlacement.NONE, meta);
         ExclusionChanges exclusions = new ExclusionChanges(indexes, session);
-        builder.exclusions()
-                .forEach(each -> exclusions.add(each, TableChanges.current(changes, bound)));
+        builder.exclusions().forEach(each -> exclusions.add(each, changes.current(bound)));
         DeclaredNotNulls notNulls = new DeclaredNotNulls();
         statement.elements().forEach(notNulls::add);
         copied.forEach(like -> like.copyTo(notNulls));
         notNulls.applyTo(bound, session);
-        copied.forEach(like -> like.copyComments(TableChanges.current(changes, bound), changes));
+        copied.forEach(like -> like.copyComments(changes.current(bound), changes));
         copied.forEach(like -> like.copyExpressionIndexes(bound, indexes, session));
-        return TableChanges.current(changes, bound);
+        return changes.current(bound);
     }
 
     /// Shards the hidden row ids as the statement says, or else as the table that it is a partition of does.

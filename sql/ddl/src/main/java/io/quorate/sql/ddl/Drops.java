@@ -17,6 +17,7 @@ import io.quorate.sql.ddl.drop.ObjectDescriptions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -143,18 +144,8 @@ final class Drops {
     }
 
     private @Nullable Target findIndex(QualifiedName name) {
-        TableDescriptor table =
-                changes.known()
-                        .findTableOfIndex(
-                                ObjectNames.schemaOf(name), name.last(), session.searchPath());
-        return table == null
-                ? null
-                : new Target(
-                        table.oid(),
-                        table.indexes().stream()
-                                .filter(each -> each.name().equals(name.last()))
-                                .findFirst()
-                                .orElseThrow());
+        Relations.NamedIndex found = Relations.findIndex(name, session);
+        return found == null ? null : new Target(found.table().oid(), found.index());
     }
 
     static CommentTarget relation(long oid) {
@@ -179,9 +170,7 @@ final class Drops {
                                     + ".");
         }
         if (found instanceof SystemView view) {
-            throw new QuorateException(
-                    ErrorCode.INSUFFICIENT_PRIVILEGE,
-                    "permission denied: \"" + view.name() + "\" is a system catalog");
+            throw DdlErrors.systemCatalog(view);
         }
         return relation(found.oid());
     }

@@ -45,7 +45,7 @@ public final class IndexStatements {
                     columns.add(column.last());
                 }
             }
-            PartitionKeys.checkKey(table, "UNIQUE", columns);
+            PartitionKeys.checkKey(table, false, columns);
         }
         return table.isPartitioned()
                 ? new TreeIndexes(indexes, session).create(statement, table, isOnline)

@@ -7,7 +7,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.ddl.backfill.Backfill;
-import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.ObjectStatement.RefreshMaterializedView;
@@ -44,14 +45,9 @@ final class MaterializedViews {
     }
 
     private static TableDescriptor find(QualifiedName name, DdlSession session) {
-        Relation found =
-                session.changes()
-                        .known()
-                        .find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
+        Relation found = Relations.find(name, session);
         if (found == null) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_TABLE,
-                    "relation \"" + String.join(".", name.parts()) + "\" does not exist");
+            throw DdlErrors.noRelation(name);
         }
         if (!(found instanceof TableDescriptor table)) {
             throw notMaterialized(found);

@@ -7,12 +7,14 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.publication.ConvertedRoots;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -34,8 +36,7 @@ public final class Truncate {
             TableDescriptor table = Relations.requireTable(reference.name(), session);
 
             if (table.query() != null) {
-                throw new QuorateException(
-                        ErrorCode.WRONG_OBJECT_TYPE, "\"" + table.name() + "\" is not a table");
+                throw DdlErrors.notA(ObjectKind.TABLE, table.name());
             }
             (reference.only() ? List.of(table) : Hierarchy.tree(table, session.changes().known()))
                     .forEach(each -> targets.put(each.oid(), each));

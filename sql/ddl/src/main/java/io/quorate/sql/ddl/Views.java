@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.DdlLock;
@@ -215,8 +216,7 @@ final class Views {
             return null;
         }
         if (!statement.orReplace()) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
+            throw DdlErrors.relationExists(name);
         }
         Relation relation = schema.find(schemaName, name, List.of());
         if (relation instanceof ViewDescriptor view) {

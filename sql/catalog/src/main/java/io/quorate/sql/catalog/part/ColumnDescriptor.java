@@ -143,6 +143,11 @@ public record ColumnDescriptor(
         return id < 0;
     }
 
+    /// Returns a column without a default or a constraint.
+    public static ColumnDescriptor of(int id, String name, SqlType type) {
+        return new ColumnDescriptor(id, name, type, false, null, Identity.NONE, null);
+    }
+
     public boolean isHidden() {
         return generation == Generation.HIDDEN;
     }

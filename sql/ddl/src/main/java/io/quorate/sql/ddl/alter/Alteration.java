@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.alter;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
@@ -10,7 +9,6 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.ddl.alter.BoundAction.Pass;
 import io.quorate.sql.ddl.alter.BoundAction.Reach;
@@ -21,7 +19,6 @@ import io.quorate.sql.ddl.hierarchy.ParentRules;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.IdBlock;
-import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -32,10 +29,8 @@ import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.ForeignKeys;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.TableBuilder;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.table.TableWork;
 import io.quorate.sql.ddl.table.UnloggedRelations;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.tso.api.ClusterMeta;
@@ -221,7 +216,8 @@ public final class Alteration {
                 case TableWork.ValidateCheck(var check, var author) ->
                         ConstraintChanges.validate(check, table, author, session);
                 case TableWork.ValidateForeignKey(var key) ->
-                        ForeignKeys.validate(key, table, referencedBy(key), session);
+                        ForeignKeys.validate(
+                                key, table, ForeignKeys.referenced(key, changes.known()), session);
                 case TableWork.Index(var build) -> build.run();
                 case TableWork.Rewrite(var before, var after, var using) ->
                         TableRewrites.alter(before, after, using, session);
@@ -243,11 +239,9 @@ public final class Alteration {
         return Relations.find(statement.name(), session);
     }
 
-    /// Returns the table of the index that the statement names, if it names one.
-    @Nullable TableDescriptor tableOfIndex() {
-        QualifiedName name = statement.name();
-        return changes.known()
-                .findTableOfIndex(ObjectNames.schemaOf(name), name.last(), session.searchPath());
+    /// Returns the index that the statement names, unless a table or view has the name.
+    Relations.@Nullable NamedIndex index() {
+        return relation() == null ? Relations.findIndex(statement.name(), session) : null;
     }
 
     /// Whether the named relation is a table that fulfils a condition.
@@ -261,7 +255,7 @@ public final class Alteration {
     }
 
     TableDescriptor current(TableDescriptor table) {
-        return TableChanges.current(changes, table);
+        return changes.current(table);
     }
 
     /// Returns a table as it was before the statement.
@@ -275,11 +269,6 @@ public final class Alteration {
 
     List<TableDescriptor> tree(TableDescriptor table) {
         return Hierarchy.tree(table, changes.known());
-    }
-
-    TableDescriptor referencedBy(ForeignKeyDescriptor key) {
-        return Check.present(
-                changes.known().table(key.referencedTable()), "a referenced table exists");
     }
 
     /// Returns a builder for new parts of a table.

@@ -153,8 +153,7 @@ sealed interface ColumnAction extends TableAction {
                 TableDescriptor filled = run.current(child);
                 ColumnDescriptor stored = ColumnChanges.columnOf(filled, column.name());
                 run.changes.put(
-                        ColumnChanges.replace(
-                                filled, stored.withIdentity(Identity.NONE).withDefault(null)));
+                        filled.withColumn(stored.withIdentity(Identity.NONE).withDefault(null)));
             }
             run.childrenOf(child).forEach(below -> inherit(above, run.current(below)));
         }
@@ -186,7 +185,7 @@ sealed interface ColumnAction extends TableAction {
             }
             ByteWriter out = new ByteWriter(16);
             ValueEncoding.encode(column.type(), value, out);
-            return TableWork.store(ColumnChanges.replace(after, column.withMissing(out.toSlice())));
+            return TableWork.store(after.withColumn(column.withMissing(out.toSlice())));
         }
 
         private static @Nullable Object @Nullable [] firstRow(

@@ -7,7 +7,6 @@ import static io.quorate.sql.ddl.table.ColumnChanges.error;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
-import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -18,7 +17,6 @@ import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.hierarchy.ParentRules;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.StoredExpressions;
-import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.TableBuilder;
@@ -93,8 +91,7 @@ sealed interface ColumnRuleAction extends TableAction {
                     ? List.of()
                     : List.of(
                             new TableWork.ValidateNotNull(column),
-                            new TableWork.Store(
-                                    ColumnChanges.replace(table, column.withNotNull(true))));
+                            new TableWork.Store(table.withColumn(column.withNotNull(true))));
         }
 
         /// Names the constraint, unless ONLY has found one that is NO INHERIT.
@@ -265,10 +262,10 @@ sealed interface ColumnRuleAction extends TableAction {
             if (column.identity() == Identity.NONE) {
                 throw wrong(column, table, "is not an identity column");
             }
-            for (SequenceDescriptor sequence : run.changes.known().sequencesOf(table.oid())) {
-                if (!syntax.options().isEmpty() && sequence.ownerColumn() == column.id()) {
-                    new SequenceChanges(run.session).alter(sequence, syntax.options());
-                }
+            if (!syntax.options().isEmpty()) {
+                SequenceChanges.ownedBy(column, table, run.changes.known())
+                        .forEach(each ->
+                                new SequenceChanges(run.session).alter(each, syntax.options()));
             }
             Boolean always = syntax.always();
             return always == null
@@ -310,16 +307,14 @@ sealed interface ColumnRuleAction extends TableAction {
         /// Drops the column's sequence.
         @Override
         public void finish(TableDescriptor before) {
-            for (SequenceDescriptor sequence : run.changes.known().sequencesOf(before.oid())) {
-                if (sequence.ownerColumn() == columnOf(before, syntax.column().text()).id()) {
-                    Cascade.drop(sequence.address(), false, run.session);
-                }
-            }
+            SequenceChanges.ownedBy(
+                            columnOf(before, syntax.column().text()), before, run.changes.known())
+                    .forEach(each -> Cascade.drop(each.address(), false, run.session));
         }
     }
 
     private static List<TableWork> store(TableDescriptor table, ColumnDescriptor changed) {
-        return TableWork.store(ColumnChanges.replace(table, changed));
+        return TableWork.store(table.withColumn(changed));
     }
 
     private static QuorateException wrong(

@@ -155,8 +155,8 @@ sealed interface ConstraintAction extends TableAction {
                 return List.of();
             }
             boolean isKey = ConstraintChanges.hasIndex(from, table);
-            if (isKey) {
-                Renames.refuseTaken(run.changes.known(), table.schema(), to);
+            if (isKey && run.changes.known().isTaken(table.schema(), to)) {
+                throw DdlErrors.relationExists(to);
             }
             ConstraintChanges.refuseTaken(table, to);
             if (notNull != null) {
@@ -237,7 +237,7 @@ sealed interface ConstraintAction extends TableAction {
             if (run.table().notNullNamed(name) instanceof NotNullDescriptor notNull) {
                 ColumnDescriptor column =
                         ColumnChanges.columnOf(table, run.table().columnOf(notNull).name());
-                TableDescriptor valid = ColumnChanges.replace(table, column.withNotNull(true));
+                TableDescriptor valid = table.withColumn(column.withNotNull(true));
                 return column.notNull()
                         ? List.of()
                         : List.of(
@@ -356,15 +356,14 @@ sealed interface ConstraintAction extends TableAction {
             if (enforced == null || enforced == key.isEnforced()) {
                 return key;
             }
-            List<TableDescriptor> referenced =
-                    Hierarchy.withPartitions(run.referencedBy(key), run.changes.known());
+            List<TableDescriptor> referenced = ForeignKeys.referencedTree(key, run.changes.known());
             run.changes.lock(DdlLock.EXTEND, referenced);
             if (!enforced) {
                 referenced.forEach(each -> run.session.refusePending(each, "ALTER TABLE"));
                 return key.withValidity(Validity.NOT_ENFORCED);
             }
             ForeignKeyDescriptor valid = key.withValidity(Validity.VALID);
-            ForeignKeys.checkTypes(valid, table, run.referencedBy(key));
+            ForeignKeys.checkTypes(valid, table, ForeignKeys.referenced(key, run.changes.known()));
             work.add(new TableWork.ValidateForeignKey(valid));
             return valid;
         }

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.hierarchy.InheritedParts;
 import io.quorate.sql.ddl.hierarchy.ParentRules;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.StoredCodeSession.Author;
 import io.quorate.sql.ddl.table.ColumnChanges;
@@ -302,13 +303,9 @@ sealed interface NewConstraintAction extends TableAction {
     static TableWork build(
             TableBuilder.Key key, TableBuilder builder, TableDescriptor table, Alteration run) {
         return new TableWork.Index(() -> {
-            PartitionKeys.checkKey(table, key.primary() ? "PRIMARY KEY" : "UNIQUE", key.columns());
+            PartitionKeys.checkKey(table, key.primary(), key.columns());
             refuseTakenByIndex(key.name(), run.current(table));
-            if (key.primary()) {
-                run.indexes.addPrimaryKey(builder, key, run.current(table), run.session);
-            } else {
-                run.indexes.addUnique(builder, key, run.current(table), run.session);
-            }
+            run.indexes.addKey(builder, key, table, run.session);
         });
     }
 
@@ -333,8 +330,7 @@ sealed interface NewConstraintAction extends TableAction {
             return;
         }
         if (ConstraintChanges.hasIndex(name.text(), table)) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_TABLE, "relation \"" + name.text() + "\" already exists");
+            throw DdlErrors.relationExists(name.text());
         }
         ConstraintChanges.refuseTaken(table, name.text());
     }

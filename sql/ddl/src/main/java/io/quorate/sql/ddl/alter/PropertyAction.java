@@ -2,11 +2,13 @@ package io.quorate.sql.ddl.alter;
 
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.access.StatementPrivileges;
+import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.publication.ReplicaIdentities;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.table.ColumnChanges;
@@ -168,10 +170,12 @@ sealed interface PropertyAction extends TableAction {
 
         @Override
         public boolean execute() {
-            return (run.relation() == null
-                            && UnloggedRelations.setOfSequence(
-                                    run.statement.name(), syntax, run.session))
-                    || run.onTable(this);
+            SequenceDescriptor sequence = Relations.findSequence(run.statement.name(), run.session);
+            if (sequence == null || run.relation() != null) {
+                return run.onTable(this);
+            }
+            UnloggedRelations.set(syntax, sequence, run.session);
+            return true;
         }
 
         @Override
@@ -189,7 +193,7 @@ sealed interface PropertyAction extends TableAction {
 
         @Override
         public boolean execute() {
-            if (run.relation() != null || run.tableOfIndex() == null) {
+            if (run.index() == null) {
                 return run.onTable(this);
             }
             StorageHints.acceptTablespace(syntax.tablespace(), run.session);
@@ -210,7 +214,7 @@ sealed interface PropertyAction extends TableAction {
 
         @Override
         public boolean execute() {
-            if (run.relation() != null || run.tableOfIndex() == null) {
+            if (run.index() == null) {
                 return run.onTable(this);
             }
             run.session.notice("01000", "\"" + syntax.hint() + "\" has no effect");

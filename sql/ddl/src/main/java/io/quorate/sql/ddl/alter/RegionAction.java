@@ -4,10 +4,10 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.hierarchy.ParentRules;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.table.TableWork;
 import io.quorate.sql.parse.ast.AlterAction;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.List;
 
@@ -33,14 +33,14 @@ sealed interface RegionAction extends TableAction {
             if (run.statement.kind() != ObjectKind.INDEX) {
                 return run.onTable(this);
             }
-            QualifiedName name = run.statement.name();
-            TableDescriptor table = run.tableOfIndex();
-            if (table != null) {
-                run.regions.splitIndex(table, name.last(), syntax.keys(), run.session);
+            String name = run.statement.name().last();
+            Relations.NamedIndex found = Relations.findIndex(run.statement.name(), run.session);
+            if (found != null) {
+                run.regions.splitIndex(found.table(), name, syntax.keys(), run.session);
             } else if (run.relation() != null) {
-                throw ParentRules.wrongType("\"" + name.last() + "\" is not an index");
+                throw DdlErrors.notA(ObjectKind.INDEX, name);
             }
-            return table != null;
+            return found != null;
         }
     }
 

@@ -7,8 +7,10 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.collation.IndexCollations;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.QualifiedName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -48,7 +50,7 @@ public final class IndexRebuilds {
         } else if (table.secondary().stream().anyMatch(index -> index.name().equals(name))) {
             rebuildSecondary(table, index -> index.name().equals(name), session);
         } else {
-            throw dropped(name);
+            throw DdlErrors.noRelation(new QualifiedName(List.of(name), 0));
         }
     }
 
@@ -124,10 +126,7 @@ public final class IndexRebuilds {
     }
 
     private static TableDescriptor current(TableDescriptor found, DdlSession session) {
-        TableDescriptor table = session.changes().known().table(found.oid());
-        if (table == null) {
-            throw dropped(found.name());
-        }
+        TableDescriptor table = session.changes().current(found);
         refusePending(table, "REINDEX", session);
         return table;
     }
@@ -138,10 +137,5 @@ public final class IndexRebuilds {
         for (Schema.Reference reference : session.changes().known().referencesTo(table)) {
             session.refusePending(reference.table(), command + " a table referenced by");
         }
-    }
-
-    private static QuorateException dropped(String name) {
-        return new QuorateException(
-                ErrorCode.UNDEFINED_TABLE, "relation \"" + name + "\" does not exist");
     }
 }

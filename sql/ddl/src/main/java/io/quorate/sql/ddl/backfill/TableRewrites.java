@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.backfill;
 
-import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -123,7 +122,7 @@ public final class TableRewrites {
             DdlSession session) {
         SchemaTransaction changes = session.changes();
         changes.empty(withoutMissingValues(table), changes.newId());
-        TableDescriptor emptied = Check.present(changes.known().table(table.oid()), "it is locked");
+        TableDescriptor emptied = changes.current(table);
         load(source, older, emptied, using, Author.OWNER, session.writerId(), session);
         changes.put(emptied.withStatistics(older.statistics()));
     }
@@ -205,10 +204,7 @@ public final class TableRewrites {
             ColumnStatistics statistics = known.column(column.id());
             if (statistics != null
                     && !using.containsKey(column.id())
-                    && before.columns()
-                            .get(before.positionOf(column.id()))
-                            .type()
-                            .equals(column.type())) {
+                    && before.columnById(column.id()).type().equals(column.type())) {
                 kept.add(statistics);
             }
         }

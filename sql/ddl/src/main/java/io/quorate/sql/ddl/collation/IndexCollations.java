@@ -194,11 +194,7 @@ public final class IndexCollations {
     public static boolean keepsOrder(
             TableDescriptor before, TableDescriptor after, DdlSession session) {
         return after.columns().stream()
-                .allMatch(column ->
-                        keepsOrder(
-                                before.columns().get(before.positionOf(column.id())),
-                                column,
-                                session));
+                .allMatch(column -> keepsOrder(before.columnById(column.id()), column, session));
     }
 
     /// Whether two versions of a column have the same locale and classes.

@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.hierarchy;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
@@ -20,9 +19,7 @@ import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.ForeignKeys;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.PartitionKeys;
-import io.quorate.sql.ddl.table.TableChanges;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +35,6 @@ public final class InheritedParts {
         this.indexes = indexes;
         this.session = session;
         this.changes = session.changes();
-    }
-
-    private TableDescriptor current(TableDescriptor table) {
-        return TableChanges.current(changes, table);
     }
 
     private List<TableDescriptor> childrenOf(TableDescriptor table) {
@@ -61,7 +54,7 @@ public final class InheritedParts {
 
     /// Hands down what a table has gained.
     public void handDown(TableDescriptor before) {
-        TableDescriptor table = current(before);
+        TableDescriptor table = changes.current(before);
         for (TableDescriptor child : childrenOf(table)) {
             for (CheckDescriptor check : Hierarchy.inheritableChecks(table)) {
                 if (before.checks().stream().noneMatch(old -> old.oid() == check.oid())) {
@@ -86,7 +79,7 @@ public final class InheritedParts {
 
     /// @param tellsMerge whether a check that the child has already is worth a notice
     void giveCheck(CheckDescriptor check, TableDescriptor found, boolean tellsMerge) {
-        TableDescriptor child = current(found);
+        TableDescriptor child = changes.current(found);
         CheckDescriptor own = checkNamed(check.name(), child);
         boolean clashes =
                 own == null
@@ -94,10 +87,7 @@ public final class InheritedParts {
                         : !session.definitions()
                                 .areSame(own.expressionSql(), check.expressionSql(), child);
         if (clashes) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_OBJECT,
-                    "constraint \"%s\" for relation \"%s\" already exists"
-                            .formatted(check.name(), child.name()));
+            throw ConstraintChanges.taken(child, check.name());
         }
         if (own != null) {
             requireMergeable(check, own, child, "relation");
@@ -123,7 +113,7 @@ public final class InheritedParts {
 
     /// Adds a check that all rows are known to satisfy, also those of transactions that are still writing.
     void addHeldCheck(CheckDescriptor check, TableDescriptor found) {
-        TableDescriptor table = current(found);
+        TableDescriptor table = changes.current(found);
         changes.put(
                 table.withChecks(
                         Stream.concat(table.checks().stream(), Stream.of(check)).toList()));
@@ -166,11 +156,12 @@ public final class InheritedParts {
             TableDescriptor parent,
             TableDescriptor found,
             boolean mustBeComplete) {
-        TableDescriptor partition = current(found);
+        TableDescriptor partition = changes.current(found);
         if (!adoptIndex(index, parent, partition, mustBeComplete)) {
             IndexDescriptor copy = copyIndex(index, parent, partition, false);
             childrenOf(partition)
-                    .forEach(below -> giveIndex(copy, current(partition), below, mustBeComplete));
+                    .forEach(below ->
+                            giveIndex(copy, changes.current(partition), below, mustBeComplete));
         }
     }
 
@@ -208,7 +199,7 @@ public final class InheritedParts {
         if (index.isDistinct()) {
             PartitionKeys.checkKey(
                     partition,
-                    index.isPrimaryKey() ? "PRIMARY KEY" : "UNIQUE",
+                    index.isPrimaryKey(),
                     parent.columnsOf(index).stream()
                             .limit(index.columnIds().size())
                             .filter(column -> !column.isHidden())
@@ -286,7 +277,7 @@ public final class InheritedParts {
 
     private void giveForeignKey(
             ForeignKeyDescriptor key, TableDescriptor parent, TableDescriptor found) {
-        TableDescriptor partition = current(found);
+        TableDescriptor partition = changes.current(found);
         ForeignKeyDescriptor like =
                 key.withColumns(id -> Hierarchy.columnIn(partition, parent, id).id());
         for (ForeignKeyDescriptor own : partition.foreignKeys()) {
@@ -299,17 +290,11 @@ public final class InheritedParts {
         // Without rows the referenced table needs no new version: its writers check which
         // partitions there are.
         if (Backfill.hasRows(partition, changes)) {
-            TableDescriptor referenced =
-                    Check.present(
-                            changes.known().table(key.referencedTable()),
-                            "a referenced table exists");
+            TableDescriptor referenced = ForeignKeys.referenced(key, changes.known());
             changes.lock(DdlLock.EXTEND, Hierarchy.withPartitions(referenced, changes.known()));
-            ForeignKeys.validate(like, partition, current(referenced), session);
+            ForeignKeys.validate(like, partition, changes.current(referenced), session);
         }
-        String columns =
-                like.columnIds().stream()
-                        .map(id -> partition.columns().get(partition.positionOf(id)).name())
-                        .collect(Collectors.joining("_"));
+        String columns = String.join("_", partition.columnNames(like.columnIds()));
         ForeignKeyDescriptor copy =
                 like.withOid(changes.newId())
                         .withName(
@@ -321,19 +306,20 @@ public final class InheritedParts {
                                                 name -> !partition.hasConstraint(name))
                                         : key.name());
         changes.put(
-                current(partition)
+                changes.current(partition)
                         .withForeignKeys(
                                 Stream.concat(partition.foreignKeys().stream(), Stream.of(copy))
                                         .toList()));
         link(partition, copy.oid(), key.oid());
-        childrenOf(partition).forEach(below -> giveForeignKey(copy, current(partition), below));
+        childrenOf(partition)
+                .forEach(below -> giveForeignKey(copy, changes.current(partition), below));
     }
 
     /// Writers need not know of links.
     ///
     /// @param origin 0 makes the object the table's own
     public void link(TableDescriptor found, long oid, long origin) {
-        TableDescriptor table = current(found);
+        TableDescriptor table = changes.current(found);
         changes.put(
                 table.withInheritance(table.inheritance().withLink(oid, origin))
                         .compatibleWith(table));

@@ -26,12 +26,7 @@ public final class ParentRules {
     private ParentRules() {}
 
     static TableDescriptor table(QualifiedName name, DdlSession session) {
-        Relation found = Relations.find(name, session);
-        if (found == null) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_TABLE,
-                    "relation \"" + String.join(".", name.parts()) + "\" does not exist");
-        }
+        Relation found = Relations.require(name, session);
         if (!(found instanceof TableDescriptor table) || table.query() != null) {
             throw wrongType("\"%s\" is not a table".formatted(found.name()));
         }

@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.hierarchy;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Securable;
@@ -26,7 +25,6 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ForeignKeys;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.PartitionBounds;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.trigger.TriggerClones;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -71,7 +69,7 @@ public final class Parentage {
                 throw ParentRules.inheritedTwice(parent);
             }
             changes.lock(DdlLock.childrenExclusivelyOf(parent), parent);
-            parents.add(current(parent));
+            parents.add(changes.current(parent));
         }
         return parents;
     }
@@ -86,7 +84,7 @@ public final class Parentage {
             List<Integer> inheritedColumns) {
         TableStatement.PartitionOf of = statement.partitionOf();
         if (of != null) {
-            TableDescriptor parent = current(parents.getFirst());
+            TableDescriptor parent = changes.current(parents.getFirst());
             join(
                     table.replicas() == 0
                             ? table.change().replicas(parent.replicas()).build()
@@ -114,11 +112,7 @@ public final class Parentage {
 
     /// The caller has locked the parent.
     public void attach(TableDescriptor found, AlterAction.AttachPartition attach) {
-        if (!found.isPartitioned()) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_OBJECT_DEFINITION,
-                    "table \"" + found.name() + "\" is not partitioned");
-        }
+        requirePartitioned(found);
         if (Relations.find(attach.table(), session) instanceof TableDescriptor view
                 && view.query() != null) {
             throw ParentRules.notOfMaterializedView("ATTACH PARTITION", view);
@@ -127,10 +121,10 @@ public final class Parentage {
         ParentRules.requireAttachable(table, found, changes.known());
         ParentRules.requireAlike(table, found, changes.known(), session.definitions());
         takeOverTree(table);
-        join(current(table), current(found), attach.bound());
+        join(changes.current(table), changes.current(found), attach.bound());
         for (NotNullDescriptor own : table.notNulls()) {
             if (found.notNullOn(table.columnOf(own).name()) != null) {
-                changes.put(current(table).withNotNull(own.withLocal(false)));
+                changes.put(changes.current(table).withNotNull(own.withLocal(false)));
             }
         }
     }
@@ -158,13 +152,13 @@ public final class Parentage {
                                         table.visibleColumns().stream()
                                                 .map(ColumnDescriptor::id)
                                                 .toList())));
-        for (TableDescriptor each : Hierarchy.tree(current(table), changes.known())) {
-            if (!BoundChecks.proveInside(each, current(table), session)) {
+        for (TableDescriptor each : Hierarchy.tree(changes.current(table), changes.known())) {
+            if (!BoundChecks.proveInside(each, changes.current(table), session)) {
                 requireRowsInBounds(each);
             }
         }
         for (TableDescriptor rest : defaults) {
-            for (TableDescriptor each : Hierarchy.tree(current(rest), changes.known())) {
+            for (TableDescriptor each : Hierarchy.tree(changes.current(rest), changes.known())) {
                 if (!BoundChecks.proveOutside(each, parent, bound, session)) {
                     requireRowsInDefault(each);
                 }
@@ -172,7 +166,7 @@ public final class Parentage {
         }
         parent.checks().forEach(check -> parts.giveCheck(check, table, false));
         parts.giveKeys(parent, table);
-        changes.lock(DdlLock.KEEP_ROWS, referringTo(current(table)));
+        changes.lock(DdlLock.KEEP_ROWS, referringTo(changes.current(table)));
         new TriggerClones(session).attach(parent, table);
     }
 
@@ -212,16 +206,13 @@ public final class Parentage {
         takeOverUnreferenced(table);
         lockReferenced(parent);
         referringTo(table).forEach(each -> changes.lock(DdlLock.MAY_ALTER, each));
-        release(current(table), parent);
+        release(changes.current(table), parent);
     }
 
     /// Keeps out the writers of the tables that the parent refers to. They would wait for the parent while they hold rows.
     private void lockReferenced(TableDescriptor parent) {
-        Schema schema = changes.known();
         for (ForeignKeyDescriptor key : parent.foreignKeys()) {
-            TableDescriptor referenced =
-                    Check.present(schema.table(key.referencedTable()), "a referenced table exists");
-            changes.lock(DdlLock.KEEP_ROWS, Hierarchy.withPartitions(referenced, schema));
+            changes.lock(DdlLock.KEEP_ROWS, ForeignKeys.referencedTree(key, changes.known()));
         }
     }
 
@@ -248,23 +239,19 @@ public final class Parentage {
         } else {
             tree.forEach(each -> changes.lock(DdlLock.ONLINE, each));
         }
-        List<TableDescriptor> before = tree.stream().map(this::current).toList();
-        CheckDescriptor check = BoundChecks.replacing(current(table), session);
-        release(current(table), parent);
+        List<TableDescriptor> before = tree.stream().map(changes::current).toList();
+        CheckDescriptor check = BoundChecks.replacing(changes.current(table), session);
+        release(changes.current(table), parent);
         if (check != null) {
             parts.addHeldCheck(check, table);
         }
-        before.forEach(each -> changes.put(current(each).compatibleWith(each)));
-        return tree.stream().map(this::current).toList();
+        before.forEach(each -> changes.put(changes.current(each).compatibleWith(each)));
+        return tree.stream().map(changes::current).toList();
     }
 
     private TableDescriptor partitionToDetach(
             TableDescriptor parent, AlterAction.DetachPartition detach) {
-        if (!parent.isPartitioned()) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_OBJECT_DEFINITION,
-                    "table \"" + parent.name() + "\" is not partitioned");
-        }
+        requirePartitioned(parent);
         TableDescriptor table = ParentRules.table(detach.table(), session);
         if (!table.inheritance().parents().contains(parent.oid())) {
             throw new QuorateException(
@@ -306,13 +293,7 @@ public final class Parentage {
                         DdlLock.EXTEND,
                         Hierarchy.withPartitions(reference.table(), changes.known()));
             }
-            ForeignKeys.requireUnreferenced(
-                    current(table),
-                    reference,
-                    Check.present(
-                            changes.known().table(reference.key().referencedTable()),
-                            "a referenced table exists"),
-                    session);
+            ForeignKeys.requireUnreferenced(changes.current(table), reference, session);
         }
     }
 
@@ -330,7 +311,7 @@ public final class Parentage {
         ParentRules.requireSamePersistence("attach", found.schema(), parent);
         changes.lock(DdlLock.childrenOf(parent), parent);
         takeOverTree(found);
-        TableDescriptor table = current(found);
+        TableDescriptor table = changes.current(found);
         ParentRules.refuseCycle(table, parent, changes.known());
         List<Long> parents = new ArrayList<>(table.inheritance().parents());
         if (parents.contains(parent.oid())) {
@@ -354,8 +335,7 @@ public final class Parentage {
                             .formatted(parent.name(), table.name()));
         }
         changes.lock(DdlLock.childrenOf(parent), parent);
-        changes.lock(DdlLock.ALTER, table);
-        release(current(table), parent);
+        release(changes.takeOver(table), parent);
     }
 
     /// What only that parent gave the table becomes its own.
@@ -385,16 +365,20 @@ public final class Parentage {
         }
         TablePlacement placement = PlacementOptions.detached(table, schema);
         changes.put(table.change().inheritance(rest).placement(placement).build());
-        new TriggerClones(session).detach(current(table));
+        new TriggerClones(session).detach(changes.current(table));
+    }
+
+    private static void requirePartitioned(TableDescriptor table) {
+        if (!table.isPartitioned()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    "table \"" + table.name() + "\" is not partitioned");
+        }
     }
 
     private void takeOverTree(TableDescriptor table) {
         List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
         changes.lock(DdlLock.ALTER, tree);
         tree.forEach(each -> session.refusePending(each, "ALTER TABLE"));
-    }
-
-    private TableDescriptor current(TableDescriptor table) {
-        return TableChanges.current(changes, table);
     }
 }

@@ -7,15 +7,16 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
-import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.resolve.Relations.NamedIndex;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.IndexChanges;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +27,6 @@ public final class TreeIndexes {
     private final DdlSession session;
     private final SchemaTransaction changes;
     private final InheritedParts parts;
-
-    private record Found(TableDescriptor table, IndexDescriptor index) {}
 
     public TreeIndexes(IndexChanges indexes, DdlSession session) {
         this.indexes = indexes;
@@ -46,7 +45,7 @@ public final class TreeIndexes {
             return indexes.create(statement, table, isOnline, session);
         }
         changes.lock(DdlLock.EXTEND, Hierarchy.tree(table, changes.known()));
-        TableDescriptor before = TableChanges.current(changes, table);
+        TableDescriptor before = changes.current(table);
         indexes.create(statement, before, false, session);
         parts.handDown(before);
         return null;
@@ -71,8 +70,8 @@ public final class TreeIndexes {
 
     /// ALTER INDEX … ATTACH PARTITION.
     public void attach(QualifiedName parentName, QualifiedName childName) {
-        Found parent = find(parentName);
-        Found child = find(childName);
+        NamedIndex parent = find(parentName);
+        NamedIndex child = find(childName);
         if (!parent.table().isPartitioned()) {
             throw ParentRules.wrongType(
                     "\"%s\" is not a partitioned index".formatted(parent.index().name()));
@@ -129,7 +128,7 @@ public final class TreeIndexes {
     }
 
     private static QuorateException refused(
-            ErrorCode code, Found parent, Found child, String detail) {
+            ErrorCode code, NamedIndex parent, NamedIndex child, String detail) {
         return new QuorateException(
                         code,
                         "cannot attach index \"%s\" as a partition of index \"%s\""
@@ -137,24 +136,12 @@ public final class TreeIndexes {
                 .withDetail(detail);
     }
 
-    private Found find(QualifiedName name) {
-        TableDescriptor table =
-                changes.known()
-                        .findTableOfIndex(
-                                ObjectNames.schemaOf(name), name.last(), session.searchPath());
-        if (table == null) {
-            throw Relations.find(name, session) != null
-                    ? ParentRules.wrongType("\"%s\" is not an index".formatted(name.last()))
-                    : new QuorateException(
-                            ErrorCode.UNDEFINED_TABLE,
-                            "relation \"" + String.join(".", name.parts()) + "\" does not exist");
+    private NamedIndex find(QualifiedName name) {
+        NamedIndex found = Relations.findIndex(name, session);
+        if (found == null) {
+            throw DdlErrors.notA(ObjectKind.INDEX, Relations.require(name, session).name());
         }
-        return new Found(
-                table,
-                table.indexes().stream()
-                        .filter(index -> index.name().equals(name.last()))
-                        .findFirst()
-                        .orElseThrow());
+        return found;
     }
 
     /// An index and its copies at all levels, from the top.

@@ -1,8 +1,6 @@
 package io.quorate.sql.ddl.parameter;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -10,7 +8,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
-import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -21,7 +19,6 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /// Runs SET or RESET of storage parameters. It takes the locks that the parameters need, and
@@ -47,28 +44,18 @@ public final class ParameterChanges {
     public boolean applyTo(TableStatement.AlterTable statement) {
         QualifiedName name = statement.name();
         Relation found = Relations.find(name, session);
-        TableDescriptor indexed =
-                changes.known()
-                        .findTableOfIndex(
-                                ObjectNames.schemaOf(name), name.last(), session.searchPath());
+        Relations.NamedIndex indexed = Relations.findIndex(name, session);
         if (found instanceof ViewDescriptor view) {
             requireKind(ObjectKind.VIEW, statement);
             applyTo(view);
         } else if (found != null) {
             TableDescriptor table = Relations.requireTable(name, session);
-            requireKind(
-                    table.query() == null ? ObjectKind.TABLE : ObjectKind.MATERIALIZED_VIEW,
-                    statement);
+            requireKind(Relations.kindOf(table), statement);
             session.refusePending(table, "ALTER TABLE");
             applyTo(table, statement.only());
         } else if (indexed != null) {
             requireKind(ObjectKind.INDEX, statement);
-            applyTo(
-                    indexed,
-                    indexed.indexes().stream()
-                            .filter(index -> index.name().equals(name.last()))
-                            .findFirst()
-                            .orElseThrow());
+            applyTo(indexed.table(), indexed.index());
         }
         return found != null || indexed != null;
     }
@@ -76,13 +63,7 @@ public final class ParameterChanges {
     private static void requireKind(ObjectKind found, TableStatement.AlterTable statement) {
         ObjectKind written = statement.kind();
         if (written != found && written != ObjectKind.TABLE) {
-            throw new QuorateException(
-                    ErrorCode.WRONG_OBJECT_TYPE,
-                    "\"%s\" is not %s %s"
-                            .formatted(
-                                    statement.name().last(),
-                                    written == ObjectKind.INDEX ? "an" : "a",
-                                    written.sql().toLowerCase(Locale.ROOT)));
+            throw DdlErrors.notA(written, statement.name().last());
         }
     }
 
@@ -115,10 +96,10 @@ public final class ParameterChanges {
             return;
         }
         changes.lock(lock, found);
-        TableDescriptor table = current(found);
+        TableDescriptor table = changes.current(found);
         put(parameters.applyTo(table), table, lock);
         if (lock != DdlLock.ONLINE) {
-            parameters.checkPlacement(current(table), table.placement(), meta);
+            parameters.checkPlacement(changes.current(table), table.placement(), meta);
         }
         if (parameters.changesBuckets()) {
             WrittenParameters.requireHiddenRowIds(table);
@@ -145,7 +126,7 @@ public final class ParameterChanges {
                 parameters.changesBuckets()
                         ? Hierarchy.withPartitions(found, changes.known())
                         : List.of(found));
-        TableDescriptor table = current(found);
+        TableDescriptor table = changes.current(found);
         IndexDescriptor changed =
                 parameters.applyTo(Check.present(table.index(index.oid()), "its table is locked"));
         put(changed.primary() ? table.withPrimary(changed) : table.withIndex(changed), table, lock);
@@ -172,9 +153,5 @@ public final class ParameterChanges {
 
     private WrittenParameters parse(ParameterOwner... owners) {
         return WrittenParameters.of(options, resets, Set.of(owners), session);
-    }
-
-    private TableDescriptor current(TableDescriptor table) {
-        return Check.present(changes.known().table(table.oid()), "it is locked");
     }
 }

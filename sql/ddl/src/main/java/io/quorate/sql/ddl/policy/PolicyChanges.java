@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.policy;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
@@ -13,12 +12,10 @@ import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.PolicyDescriptor.Command;
 import io.quorate.sql.catalog.part.RightsDescriptor;
-import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
-import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -30,6 +27,7 @@ import io.quorate.sql.parse.ast.ObjectStatement.CreatePolicy;
 import io.quorate.sql.parse.ast.ObjectStatement.PolicyClauses;
 import io.quorate.sql.parse.ast.ObjectStatement.RenamePolicy;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +49,8 @@ public final class PolicyChanges {
         PolicyClauses clauses = create.clauses();
         checkClauses(command, clauses, "WITH CHECK cannot be applied to SELECT or DELETE");
         List<Long> roles = roles(clauses.roles());
-        TableDescriptor table = takeOver(supported(ownedTable(create.table()), create.position()));
+        TableDescriptor table =
+                changes.takeOver(supported(ownedTable(create.table()), create.position()));
         PolicyDescriptor policy =
                 new PolicyDescriptor(
                         changes.newId(),
@@ -67,7 +66,7 @@ public final class PolicyChanges {
 
     public void alter(AlterPolicy alter) {
         PolicyClauses clauses = alter.clauses();
-        TableDescriptor table = takeOver(ownedTable(alter.table()));
+        TableDescriptor table = changes.takeOver(ownedTable(alter.table()));
         PolicyDescriptor policy = require(alter.name().text(), table);
         checkClauses(policy.command(), clauses, "only USING expression allowed for SELECT, DELETE");
         put(
@@ -80,7 +79,7 @@ public final class PolicyChanges {
     }
 
     public void rename(RenamePolicy rename) {
-        TableDescriptor table = takeOver(ownedTable(rename.table()));
+        TableDescriptor table = changes.takeOver(ownedTable(rename.table()));
         refuseTaken(rename.newName().text(), table);
         put(require(rename.name().text(), table).withName(rename.newName().text()), table);
     }
@@ -102,7 +101,7 @@ public final class PolicyChanges {
             return;
         }
         long oid = oidOf(name);
-        TableDescriptor table = takeOver(ownedTable(tableIn(name)));
+        TableDescriptor table = changes.takeOver(ownedTable(tableIn(name)));
         changes.put(table.withRowSecurity(table.rowSecurity().without(oid)));
     }
 
@@ -110,7 +109,7 @@ public final class PolicyChanges {
     ///
     /// @param name of a table and a policy
     public long oidOf(QualifiedName name) {
-        Relation relation = requireRelation(tableIn(name));
+        Relation relation = Relations.requireUsable(tableIn(name), session);
         long oid = require(name.last(), relation).oid();
         session.principal()
                 .requireOwner(
@@ -129,7 +128,7 @@ public final class PolicyChanges {
         if (action.isOn() == (action.isAboutOwner() ? before.isForced() : before.isEnabled())) {
             return;
         }
-        TableDescriptor table = takeOver(supported(found, action.position()));
+        TableDescriptor table = changes.takeOver(supported(found, action.position()));
         RowSecurity old = table.rowSecurity();
         changes.put(
                 table.withRowSecurity(
@@ -145,7 +144,7 @@ public final class PolicyChanges {
                     .noneMatch(each -> each.roles().contains(role))) {
                 continue;
             }
-            TableDescriptor table = takeOver(found);
+            TableDescriptor table = changes.takeOver(found);
             RowSecurity security = table.rowSecurity();
             for (PolicyDescriptor policy : table.rowSecurity().policies()) {
                 List<Long> others = policy.roles().stream().filter(each -> each != role).toList();
@@ -204,37 +203,20 @@ public final class PolicyChanges {
     }
 
     private TableDescriptor ownedTable(QualifiedName name) {
-        Relation relation = requireRelation(name);
+        Relation relation = Relations.requireUsable(name, session);
         session.principal().requireOwner(Securable.of(relation));
         if (relation instanceof SystemView) {
             throw Principal.refusal(
                     "permission denied: \"" + relation.name() + "\" is a system catalog");
         }
         if (!(relation instanceof TableDescriptor table) || table.query() != null) {
-            throw new QuorateException(
-                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + relation.name() + "\" is not a table");
+            throw DdlErrors.notA(ObjectKind.TABLE, relation.name());
         }
         return table;
     }
 
-    private Relation requireRelation(QualifiedName name) {
-        Relation relation = Relations.find(name, session);
-        if (relation == null) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_TABLE,
-                    "relation \"" + String.join(".", name.parts()) + "\" does not exist");
-        }
-        session.principal().requireOnSchema(Right.USAGE, relation.schema());
-        return relation;
-    }
-
     private static QualifiedName tableIn(QualifiedName policy) {
         return new QualifiedName(policy.qualifier(), policy.position());
-    }
-
-    private TableDescriptor takeOver(TableDescriptor table) {
-        changes.lock(DdlLock.ALTER, table);
-        return Check.present(changes.known().table(table.oid()), "it is locked");
     }
 
     private void put(PolicyDescriptor policy, TableDescriptor table) {

@@ -100,11 +100,11 @@ public final class PublicationUpkeep {
             }
         } else if (identity.kind() == Identity.INDEX) {
             for (int id : identity.columnIdsIn(now)) {
-                if (!column(now, id).notNull()) {
+                if (!now.columnById(id).notNull()) {
                     throw new QuorateException(
                             ErrorCode.INVALID_TABLE_DEFINITION,
                             "column \""
-                                    + column(now, id).name()
+                                    + now.columnById(id).name()
                                     + "\" is in index used as replica identity");
                 }
             }
@@ -142,7 +142,7 @@ public final class PublicationUpkeep {
                 return null;
             }
             String dropped =
-                    "column %s of %s".formatted(column(old, id).name(), session.described(old));
+                    "column %s of %s".formatted(old.columnById(id).name(), session.described(old));
             throw new QuorateException(
                             ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
                             "cannot drop " + dropped + " because other objects depend on it")
@@ -154,8 +154,8 @@ public final class PublicationUpkeep {
             return member;
         }
         for (int id : member.filterColumnIds()) {
-            ColumnDescriptor was = column(old, id);
-            ColumnDescriptor is = column(now, id);
+            ColumnDescriptor was = old.columnById(id);
+            ColumnDescriptor is = now.columnById(id);
             if (!is.hasTypeOf(was) || !Objects.equals(is.collation(), was.collation())) {
                 throw new QuorateException(
                                 ErrorCode.FEATURE_NOT_SUPPORTED,
@@ -167,10 +167,6 @@ public final class PublicationUpkeep {
             }
         }
         return member.withFilter(filter);
-    }
-
-    private static ColumnDescriptor column(TableDescriptor table, int id) {
-        return table.columns().get(table.positionOf(id));
     }
 
     /// A writer that began before would not log what a table is newly published for.

@@ -64,10 +64,7 @@ public final class ReplicaIdentities {
                             "index \"%s\" for table \"%s\" does not exist"
                                     .formatted(name, table.name()));
         }
-        List<ColumnDescriptor> columns =
-                index.columnIds().stream()
-                        .map(id -> table.columns().get(table.positionOf(id)))
-                        .toList();
+        List<ColumnDescriptor> columns = index.columnIds().stream().map(table::columnById).toList();
         if (!index.isDistinct()) {
             throw unusable(ErrorCode.WRONG_OBJECT_TYPE, "non-unique", name);
         } else if (index.deferral().isDeferrable()) {

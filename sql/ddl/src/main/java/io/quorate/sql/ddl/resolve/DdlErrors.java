@@ -2,8 +2,12 @@ package io.quorate.sql.ddl.resolve;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
+import java.util.Locale;
 
 /// Errors that several kinds of DDL statements raise.
 public final class DdlErrors {
@@ -47,5 +51,22 @@ public final class DdlErrors {
         return new QuorateException(
                 ErrorCode.UNDEFINED_TABLE,
                 "relation \"" + String.join(".", name.parts()) + "\" does not exist");
+    }
+
+    public static QuorateException relationExists(String name) {
+        return new QuorateException(
+                ErrorCode.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
+    }
+
+    public static QuorateException systemCatalog(Relation relation) {
+        return Principal.refusal(
+                "permission denied: \"" + relation.name() + "\" is a system catalog");
+    }
+
+    /// Returns the error for a relation of another kind than the statement says.
+    public static QuorateException notA(ObjectKind kind, String name) {
+        String noun =
+                (kind == ObjectKind.INDEX ? "an " : "a ") + kind.sql().toLowerCase(Locale.ROOT);
+        return new QuorateException(ErrorCode.WRONG_OBJECT_TYPE, "\"" + name + "\" is not " + noun);
     }
 }

@@ -56,8 +56,7 @@ public final class ObjectNames {
     /// Takes a written name, 42P07 where it is taken.
     public String take(String inSchema, String name) {
         if (schema.isTaken(inSchema, name) || !given.add(name)) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
+            throw DdlErrors.relationExists(name);
         }
         return name;
     }

@@ -9,7 +9,6 @@ import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.feed.log.TableCapture;
 import java.util.Collection;
 import java.util.List;
@@ -50,7 +49,7 @@ final class RestoredReplication {
         }
         List<TableDescriptor> tables =
                 restored.stream()
-                        .map(each -> TableChanges.current(session.changes(), each))
+                        .map(each -> session.changes().current(each))
                         // The upgrade may have given a table its partitions.
                         .flatMap(each -> Hierarchy.withPartitions(each, live).stream())
                         .distinct()

@@ -234,8 +234,7 @@ final class GrantTargets {
                     "a privilege on a view of " + view.schema(), name.position());
         }
         if (relation != null && kind == ObjectKind.SEQUENCE) {
-            throw new QuorateException(
-                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + name.last() + "\" is not a sequence");
+            throw DdlErrors.notA(ObjectKind.SEQUENCE, name.last());
         }
         if (relation != null) {
             return Securable.of(relation);
@@ -243,9 +242,7 @@ final class GrantTargets {
         SequenceDescriptor sequence =
                 schema.findSequence(namespace, name.last(), session.searchPath());
         if (sequence == null) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_TABLE,
-                    "relation \"" + String.join(".", name.parts()) + "\" does not exist");
+            throw DdlErrors.noRelation(name);
         }
         return Securable.of(sequence);
     }

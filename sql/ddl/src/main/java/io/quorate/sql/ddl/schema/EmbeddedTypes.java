@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.schema;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CatalogObject;
@@ -53,8 +52,7 @@ public final class EmbeddedTypes {
             CompositeBounds.requireReadable(type, session);
         }
         for (TableDescriptor user : users) {
-            TableDescriptor table =
-                    Check.present(changes.known().table(user.oid()), "it is locked");
+            TableDescriptor table = changes.current(user);
             List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
             columns.replaceAll(column -> column.withType(substituted(column.type(), type, type)));
             changes.put(table.withColumns(columns, table.nextColumnId()));

@@ -303,6 +303,22 @@ public final class SchemaTransaction {
         lockAll(kind, List.of(relation));
     }
 
+    /// Locks a table for a change of its definition, and returns its new version.
+    public TableDescriptor takeOver(TableDescriptor table) {
+        lock(DdlLock.ALTER, table);
+        return current(table);
+    }
+
+    /// Returns a table as the transaction has left it so far. Throws 42P01 if it is gone.
+    public TableDescriptor current(TableDescriptor found) {
+        TableDescriptor table = known().table(found.oid());
+        if (table == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_TABLE, "relation \"" + found.name() + "\" does not exist");
+        }
+        return table;
+    }
+
     private void lockAll(DdlLock kind, List<Long> relations) {
         for (long takenOver : locks.acquire(kind, relations)) {
             TableDescriptor table = overlay.working().table(takenOver);

@@ -17,7 +17,6 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.build.Expressions;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.type.TypeKind;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Finds, checks and replaces the columns of a table.
@@ -83,12 +82,6 @@ public final class ColumnChanges {
             throw error(ErrorCode.UNDEFINED_COLUMN, name, table, "does not exist");
         }
         return column;
-    }
-
-    public static TableDescriptor replace(TableDescriptor table, ColumnDescriptor changed) {
-        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-        columns.replaceAll(each -> each.id() == changed.id() ? changed : each);
-        return table.withColumns(columns, table.nextColumnId());
     }
 
     /// Returns an error whose message says a fact about a column.

@@ -86,7 +86,7 @@ public final class ConstraintChanges {
         }
     }
 
-    static QuorateException taken(TableDescriptor table, String name) {
+    public static QuorateException taken(TableDescriptor table, String name) {
         return new QuorateException(
                 ErrorCode.DUPLICATE_OBJECT,
                 "constraint \"" + name + "\" for relation \"" + table.name() + "\" already exists");

@@ -97,7 +97,7 @@ public final class DeclaredNotNulls {
         if (declared.isEmpty()) {
             return;
         }
-        TableDescriptor table = TableChanges.current(changes, found);
+        TableDescriptor table = changes.current(found);
         if (!changes.known().has(Difference.NAMED_NOT_NULL)) {
             declared.forEach(each -> requirePlain(each, table));
             return;

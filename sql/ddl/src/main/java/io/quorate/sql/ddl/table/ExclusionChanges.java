@@ -12,7 +12,6 @@ import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
-import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Constraint;
@@ -52,8 +51,7 @@ public final class ExclusionChanges {
         requireMethod(written);
         WrittenParameters parameters =
                 WrittenParameters.ofNewIndex(written.storage(), written.method(), session);
-        changes.lock(DdlLock.ALTER, found);
-        TableDescriptor table = TableChanges.current(changes, found);
+        TableDescriptor table = changes.takeOver(found);
         List<IndexElement> elements = new ArrayList<>();
         List<Integer> equal = new ArrayList<>();
         List<Integer> overlapping = new ArrayList<>();
@@ -69,7 +67,7 @@ public final class ExclusionChanges {
                 table,
                 false,
                 session);
-        TableDescriptor indexed = TableChanges.current(changes, table);
+        TableDescriptor indexed = changes.current(table);
         IndexDescriptor index =
                 indexed.secondary()
                         .getLast()
@@ -217,7 +215,8 @@ public final class ExclusionChanges {
     /// After ALTER COLUMN TYPE: the operators and classes must exist for the new types.
     static void requireTypes(TableDescriptor table, Schema schema) {
         for (IndexDescriptor index : table.exclusions()) {
-            IndexAttribute.Exclusion exclusion = exclusionOf(index);
+            IndexAttribute.Exclusion exclusion =
+                    Check.present(index.attribute(IndexAttribute.Exclusion.class), "it is one");
             int[] positions = table.positionsOf(index);
             for (int i = 0; exclusion.isGist() && i < positions.length; i++) {
                 SqlType type = table.columns().get(positions[i]).type();
@@ -233,10 +232,5 @@ public final class ExclusionChanges {
                 }
             }
         }
-    }
-
-    private static IndexAttribute.Exclusion exclusionOf(IndexDescriptor index) {
-        return Check.present(
-                index.attribute(IndexAttribute.Exclusion.class), "it is an exclusion constraint");
     }
 }

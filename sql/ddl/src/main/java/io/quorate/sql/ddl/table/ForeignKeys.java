@@ -16,11 +16,11 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Validity;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Constraint;
-import io.quorate.sql.parse.ast.Constraint.ActionKind;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -29,18 +29,20 @@ import io.quorate.sql.parse.ast.build.Expressions;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,30 +75,28 @@ public final class ForeignKeys {
             return itself;
         }
         return switch (found) {
-            case null ->
-                    throw new QuorateException(
-                            ErrorCode.UNDEFINED_TABLE,
-                            "relation \"" + String.join(".", name.parts()) + "\" does not exist");
+            case null -> throw DdlErrors.noRelation(name);
             case TableDescriptor table when table.query() == null -> table;
-            case TableDescriptor view -> throw notATable(view);
-            case ViewDescriptor view -> throw notATable(view);
-            case SystemView view ->
+            case TableDescriptor _, ViewDescriptor _ ->
                     throw new QuorateException(
-                            ErrorCode.INSUFFICIENT_PRIVILEGE,
-                            "permission denied: \"" + view.name() + "\" is a system catalog");
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "referenced relation \"" + name.last() + "\" is not a table");
+            case SystemView view -> throw DdlErrors.systemCatalog(view);
         };
     }
 
-    private static QuorateException notATable(Relation relation) {
-        return new QuorateException(
-                ErrorCode.WRONG_OBJECT_TYPE,
-                "referenced relation \"" + relation.name() + "\" is not a table");
+    /// Returns the table that a stored key refers to.
+    public static TableDescriptor referenced(ForeignKeyDescriptor key, Schema schema) {
+        return Check.present(schema.table(key.referencedTable()), "a referenced table exists");
     }
 
-    /// @param columns the referring columns, by name
+    /// Returns the table that a stored key refers to, with its partitions.
+    public static List<TableDescriptor> referencedTree(ForeignKeyDescriptor key, Schema schema) {
+        return Hierarchy.withPartitions(referenced(key, schema), schema);
+    }
+
     static ForeignKeyDescriptor resolve(
             Constraint.ForeignKey written,
-            List<String> columns,
             TableDescriptor table,
             TableDescriptor referenced,
             Schema schema,
@@ -104,12 +104,11 @@ public final class ForeignKeys {
             String name) {
         refuseUnsupported(written);
         requirePersistence(table, referenced);
-        List<Integer> columnIds = ids(table, columns);
-        List<String> referencedNames =
+        List<Integer> columnIds = ids(table, written.columns());
+        List<Integer> referencedIds =
                 written.referenced().isEmpty()
                         ? primaryKey(referenced, schema)
-                        : written.referenced().stream().map(Name::text).toList();
-        List<Integer> referencedIds = ids(referenced, referencedNames);
+                        : ids(referenced, written.referenced());
         IndexDescriptor index = uniqueIndex(referenced, referencedIds, schema);
         if (columnIds.size() != referencedIds.size()) {
             throw new QuorateException(
@@ -125,8 +124,8 @@ public final class ForeignKeys {
                         index.oid(),
                         referencedIds,
                         written.match() == Constraint.Match.FULL,
-                        action(written.onUpdate().kind()),
-                        action(written.onDelete().kind()),
+                        Action.valueOf(written.onUpdate().kind().name()),
+                        Action.valueOf(written.onDelete().kind().name()),
                         settable(written, table, columnIds),
                         TableBuilder.deferral(written.deferral()),
                         written.notEnforced() ? Validity.NOT_ENFORCED : Validity.VALID);
@@ -153,8 +152,7 @@ public final class ForeignKeys {
         boolean onDelete =
                 key.onDelete() == Action.SET_NULL || key.onDelete() == Action.SET_DEFAULT;
         if ((onUpdate || onDelete)
-                && key.columnIds().stream()
-                        .anyMatch(id -> table.columns().get(table.positionOf(id)).isGenerated())) {
+                && key.columnIds().stream().anyMatch(id -> table.columnById(id).isGenerated())) {
             throw new QuorateException(
                     ErrorCode.SYNTAX_ERROR,
                     "invalid ON "
@@ -176,15 +174,15 @@ public final class ForeignKeys {
         }
     }
 
-    private static List<Integer> ids(TableDescriptor table, List<String> names) {
+    private static List<Integer> ids(TableDescriptor table, List<Name> names) {
         List<Integer> ids = new ArrayList<>();
-        for (String name : names) {
-            ColumnDescriptor column = table.column(name);
+        for (Name name : names) {
+            ColumnDescriptor column = table.column(name.text());
             if (column == null) {
                 throw new QuorateException(
                         ErrorCode.UNDEFINED_COLUMN,
                         "column \""
-                                + name
+                                + name.text()
                                 + "\" referenced in foreign key constraint does not exist");
             }
             ids.add(column.id());
@@ -192,18 +190,14 @@ public final class ForeignKeys {
         return ids;
     }
 
-    private static List<String> primaryKey(TableDescriptor table, Schema schema) {
+    private static List<Integer> primaryKey(TableDescriptor table, Schema schema) {
         IndexDescriptor key = table.primaryKey();
         if (key == null || !Hierarchy.isComplete(key, table, schema)) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT,
                     "there is no primary key for referenced table \"" + table.name() + "\"");
         }
-        List<String> names = new ArrayList<>();
-        for (int position : table.positionsOf(key)) {
-            names.add(table.columns().get(position).name());
-        }
-        return names;
+        return key.columnIds();
     }
 
     private static IndexDescriptor uniqueIndex(
@@ -276,22 +270,13 @@ public final class ForeignKeys {
         for (int i = 0; i < key.columnIds().size(); i++) {
             checkTypes(
                     key.name(),
-                    table,
-                    key.columnIds().get(i),
-                    referenced,
-                    key.referencedColumnIds().get(i));
+                    table.columnById(key.columnIds().get(i)),
+                    referenced.columnById(key.referencedColumnIds().get(i)));
         }
     }
 
     /// A value must be comparable with the key it refers to by the key's own order.
-    private static void checkTypes(
-            String name,
-            TableDescriptor table,
-            int columnId,
-            TableDescriptor referenced,
-            int referencedId) {
-        ColumnDescriptor from = table.columns().get(table.positionOf(columnId));
-        ColumnDescriptor to = referenced.columns().get(referenced.positionOf(referencedId));
+    private static void checkTypes(String name, ColumnDescriptor from, ColumnDescriptor to) {
         boolean compatible =
                 from.type().sameTypeAs(to.type())
                         || (from.type().kind().isInteger() && to.type().kind().isInteger())
@@ -313,20 +298,9 @@ public final class ForeignKeys {
         }
     }
 
-    private static Action action(ActionKind kind) {
-        return switch (kind) {
-            case NO_ACTION -> Action.NO_ACTION;
-            case RESTRICT -> Action.RESTRICT;
-            case CASCADE -> Action.CASCADE;
-            case SET_NULL -> Action.SET_NULL;
-            case SET_DEFAULT -> Action.SET_DEFAULT;
-        };
-    }
-
     private static List<Integer> settable(
             Constraint.ForeignKey written, TableDescriptor table, List<Integer> columnIds) {
-        List<Integer> chosen =
-                ids(table, written.onDelete().columns().stream().map(Name::text).toList());
+        List<Integer> chosen = ids(table, written.onDelete().columns());
         for (int i = 0; i < chosen.size(); i++) {
             if (!columnIds.contains(chosen.get(i))) {
                 throw new QuorateException(
@@ -359,11 +333,7 @@ public final class ForeignKeys {
         List<TableDescriptor> tables = new ArrayList<>();
         for (Schema.Reference each : references) {
             tables.add(each.table());
-            tables.addAll(
-                    Hierarchy.withPartitions(
-                            Check.present(
-                                    schema.table(each.key().referencedTable()), "it is referenced"),
-                            schema));
+            tables.addAll(referencedTree(each.key(), schema));
         }
         return tables;
     }
@@ -384,9 +354,7 @@ public final class ForeignKeys {
                     .anyMatch(each -> exempt.contains(each.oid()))) {
                 continue;
             }
-            TableDescriptor target =
-                    Check.present(
-                            schema.table(reference.key().referencedTable()), "it is referenced");
+            TableDescriptor target = referenced(reference.key(), schema);
             if (session.firstRow(table.oid(), orphans(reference.key(), table, target, schema))
                     != null) {
                 throw new QuorateException(
@@ -418,19 +386,6 @@ public final class ForeignKeys {
         if (orphan == null) {
             return;
         }
-        List<String> names = new ArrayList<>();
-        List<String> values = new ArrayList<>();
-        boolean hasNull = false;
-        for (int i = 0; i < orphan.length; i++) {
-            ColumnDescriptor column = table.columns().get(table.positionOf(key.columnIds().get(i)));
-            Object value = orphan[i];
-            names.add(column.name());
-            hasNull |= value == null;
-            values.add(
-                    value == null
-                            ? "null"
-                            : TypeText.encode(column.type(), value, session.format()));
-        }
         throw new QuorateException(
                         ErrorCode.FOREIGN_KEY_VIOLATION,
                         "insert or update on table \""
@@ -439,15 +394,12 @@ public final class ForeignKeys {
                                 + key.name()
                                 + "\"")
                 .withDetail(
-                        hasNull
+                        Arrays.asList(orphan).contains(null)
                                 ? "MATCH FULL does not allow mixing of null and nonnull key values."
-                                : "Key ("
-                                        + String.join(", ", names)
-                                        + ")=("
-                                        + String.join(", ", values)
-                                        + ") is not present in table \""
-                                        + referenced.name()
-                                        + "\".")
+                                : "%s is not present in table \"%s\"."
+                                        .formatted(
+                                                shown(key, table, orphan, session),
+                                                referenced.name()))
                 .withObject(ErrorObject.ofConstraint(table.schema(), table.name(), key.name()));
     }
 
@@ -486,13 +438,8 @@ public final class ForeignKeys {
         List<Expression> targets = columns("p", referenced, key.referencedColumnIds());
         List<Expression> matches = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
-            Collation from =
-                    table.columns().get(table.positionOf(key.columnIds().get(i))).collation();
-            Collation to =
-                    referenced
-                            .columns()
-                            .get(referenced.positionOf(key.referencedColumnIds().get(i)))
-                            .collation();
+            Collation from = table.columnById(key.columnIds().get(i)).collation();
+            Collation to = referenced.columnById(key.referencedColumnIds().get(i)).collation();
             Expression target = targets.get(i);
             if (from != null && Collation.conflict(from, to)) {
                 target =
@@ -512,20 +459,15 @@ public final class ForeignKeys {
     }
 
     /// 23503 if a row refers to one that the partition, or a partition below it, has.
-    ///
-    /// @param referenced a table above the partition
     public static void requireUnreferenced(
-            TableDescriptor partition,
-            Schema.Reference reference,
-            TableDescriptor referenced,
-            DdlSession session) {
+            TableDescriptor partition, Schema.Reference reference, DdlSession session) {
         ForeignKeyDescriptor key = reference.key();
         if (!key.isEnforced()) {
             return;
         }
         List<Expression> columns = columns("c", reference.table(), key.columnIds());
-        List<Expression> matches =
-                matches(key, reference.table(), referenced, session.changes().known());
+        Schema schema = session.changes().known();
+        List<Expression> matches = matches(key, reference.table(), referenced(key, schema), schema);
         @Nullable Object[] row =
                 session.firstRow(
                         reference.table().oid(),
@@ -539,29 +481,14 @@ public final class ForeignKeys {
         if (row == null) {
             return;
         }
-        List<ColumnDescriptor> named =
-                key.columnIds().stream()
-                        .map(id ->
-                                reference.table().columns().get(reference.table().positionOf(id)))
-                        .toList();
         throw new QuorateException(
                         ErrorCode.FOREIGN_KEY_VIOLATION,
                         "removing partition \"%s\" violates foreign key constraint \"%s\""
                                 .formatted(partition.name(), key.name()))
                 .withDetail(
-                        "Key (%s)=(%s) is still referenced from table \"%s\"."
+                        "%s is still referenced from table \"%s\"."
                                 .formatted(
-                                        named.stream()
-                                                .map(ColumnDescriptor::name)
-                                                .collect(Collectors.joining(", ")),
-                                        IntStream.range(0, row.length)
-                                                .mapToObj(i ->
-                                                        TypeText.encode(
-                                                                named.get(i).type(),
-                                                                Check.present(
-                                                                        row[i], "it has a match"),
-                                                                session.format()))
-                                                .collect(Collectors.joining(", ")),
+                                        shown(key, reference.table(), row, session),
                                         reference.table().name()))
                 .withObject(
                         ErrorObject.ofConstraint(partition.schema(), partition.name(), key.name()));
@@ -569,9 +496,25 @@ public final class ForeignKeys {
 
     private static List<Expression> columns(
             String alias, TableDescriptor table, List<Integer> columnIds) {
-        return columnIds.stream()
-                .map(id ->
-                        Expressions.column(alias, table.columns().get(table.positionOf(id)).name()))
+        return table.columnNames(columnIds).stream()
+                .map(name -> Expressions.column(alias, name))
                 .toList();
+    }
+
+    /// Shows a key's columns with their values in a row, none of which is null.
+    private static String shown(
+            ForeignKeyDescriptor key,
+            TableDescriptor table,
+            @Nullable Object[] values,
+            DdlSession session) {
+        StringJoiner texts = new StringJoiner(", ");
+        for (int i = 0; i < values.length; i++) {
+            SqlType type = table.columnById(key.columnIds().get(i)).type();
+            texts.add(
+                    TypeText.encode(
+                            type, Check.present(values[i], "it is not null"), session.format()));
+        }
+        return "Key (%s)=(%s)"
+                .formatted(String.join(", ", table.columnNames(key.columnIds())), texts);
     }
 }

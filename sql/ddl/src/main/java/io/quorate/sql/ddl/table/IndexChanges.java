@@ -56,22 +56,13 @@ public final class IndexChanges {
         SchemaTransaction changes = session.changes();
         List<String> columns = columnNames(statement);
         Name written = statement.name();
-        if (written != null && isTaken(changes, found, written.text())) {
-            if (statement.ifNotExists()) {
-                session.notice(
-                        "42P07", "relation \"" + written.text() + "\" already exists, skipping");
-                return null;
-            }
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_TABLE,
-                    "relation \"" + written.text() + "\" already exists");
+        if (written != null
+                && !ObjectNames.isFree(
+                        found.schema(), written.text(), statement.ifNotExists(), session)) {
+            return null;
         }
-        if (isOnline) {
-            changes.lock(DdlLock.ONLINE, found);
-        } else {
-            changes.lock(DdlLock.EXTEND, found);
-        }
-        TableDescriptor table = current(changes, found);
+        changes.lock(isOnline ? DdlLock.ONLINE : DdlLock.EXTEND, found);
+        TableDescriptor table = changes.current(found);
         String name =
                 written != null
                         ? written.text()
@@ -85,33 +76,14 @@ public final class IndexChanges {
         List<Integer> ids = new ArrayList<>();
         for (int i = 0; i < statement.elements().size(); i++) {
             Expression indexed = statement.elements().get(i).expression();
-            if (isColumn(indexed)) {
-                ids.add(columnOf(table, indexed).id());
-            } else {
-                SqlType type = session.definitions().typeOfIndexed(indexed, false, table);
-                hidden.add(
-                        hidden(
-                                table,
-                                hidden.size(),
-                                columns.get(i),
-                                type,
-                                session.definitions().key(indexed, false, table)));
-                ids.add(hidden.getLast().id());
-            }
+            ids.add(
+                    isColumn(indexed)
+                            ? columnOf(table, indexed).id()
+                            : hide(indexed, false, columns.get(i), hidden, table, session));
         }
         Expression where = statement.where();
-        int predicateId = 0;
-        if (where != null) {
-            SqlType type = session.definitions().typeOfIndexed(where, true, table);
-            hidden.add(
-                    hidden(
-                            table,
-                            hidden.size(),
-                            "predicate",
-                            type,
-                            session.definitions().key(where, true, table)));
-            predicateId = hidden.getLast().id();
-        }
+        int predicateId =
+                where == null ? 0 : hide(where, true, "predicate", hidden, table, session);
         hidden.replaceAll(column -> IndexCollations.derived(column, table, session));
         List<ColumnDescriptor> all = new ArrayList<>(table.columns());
         all.addAll(hidden);
@@ -155,13 +127,12 @@ public final class IndexChanges {
         index = IndexCollations.applied(statement, index, widened, session);
         index = Backfill.recorded(index, widened);
         if (!isOnline || changes.temporary().has(table)) {
-            add(changes, widened, index, session);
+            add(widened, index, session);
             return null;
         }
-        List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
-        secondary.add(index.withState(IndexDescriptor.State.DELETE_ONLY));
-        changes.put(widened.withSecondary(secondary).compatibleWith(table));
-        return new Target(table.oid(), secondary.getLast());
+        index = index.withState(IndexDescriptor.State.DELETE_ONLY);
+        changes.put(with(index, widened).compatibleWith(table));
+        return new Target(table.oid(), index);
     }
 
     /// Gives a partition an index like one of its parent, and builds it.
@@ -209,16 +180,12 @@ public final class IndexChanges {
             putPrimaryKey(copy, partition, table, session);
         } else if (isOnline) {
             copy = copy.withState(IndexDescriptor.State.DELETE_ONLY);
-            changes.put(
-                    table.withSecondary(
-                                    Stream.concat(table.secondary().stream(), Stream.of(copy))
-                                            .toList())
-                            .compatibleWith(partition));
+            changes.put(with(copy, table).compatibleWith(partition));
         } else {
             if (copy.isDistinct() && copy.deferral().isDeferrable()) {
                 refuseDuplicates(table, copy, session);
             }
-            add(changes, table, copy, session);
+            add(table, copy, session);
         }
         return copy;
     }
@@ -243,41 +210,44 @@ public final class IndexChanges {
                 && column.parts().size() == 1;
     }
 
-    /// A column that stands for what an index holds or asks.
-    private static ColumnDescriptor hidden(
-            TableDescriptor table, int number, String name, SqlType type, String expression) {
-        return new ColumnDescriptor(
-                        table.nextColumnId() + number,
-                        name,
-                        type,
-                        false,
-                        null,
-                        ColumnDescriptor.Identity.NONE,
-                        null)
-                .generated(ColumnDescriptor.Generation.HIDDEN, expression);
+    /// Adds a column that stands for an index's expression or predicate, and returns its id.
+    private static int hide(
+            Expression expression,
+            boolean isPredicate,
+            String name,
+            List<ColumnDescriptor> hidden,
+            TableDescriptor table,
+            DdlSession session) {
+        SqlType type = session.definitions().typeOfIndexed(expression, isPredicate, table);
+        String sql = session.definitions().key(expression, isPredicate, table);
+        int id = table.nextColumnId() + hidden.size();
+        hidden.add(
+                ColumnDescriptor.of(id, name, type)
+                        .generated(ColumnDescriptor.Generation.HIDDEN, sql));
+        return id;
     }
 
-    /// ADD UNIQUE.
-    public void addUnique(
+    /// Adds a primary key or a unique constraint.
+    public void addKey(
             TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        changes.lock(DdlLock.ALTER, found);
-        TableDescriptor table = current(changes, found);
+        TableDescriptor table = session.changes().takeOver(found);
+        if (key.primary()) {
+            refuseSecondPrimaryKey(table, key.position());
+            putPrimaryKey(builder.index(key, 1, table.visibleColumns()), table, table, session);
+            return;
+        }
         long oid = meta.allocateIds(2);
         IndexDescriptor index = builder.index(oid, key, 1, table.visibleColumns());
         if (index.deferral().isDeferrable()) {
             refuseDuplicates(table, index, session);
         }
-        add(changes, table, index.withStorage(oid + 1, 1), session);
+        add(table, index.withStorage(oid + 1, 1), session);
     }
 
     /// An index that takes duplicates does not find any.
     private static void refuseDuplicates(
             TableDescriptor table, IndexDescriptor index, DdlSession session) {
-        List<String> names = new ArrayList<>();
-        for (int position : table.positionsOf(index)) {
-            names.add(table.columns().get(position).name());
-        }
+        List<String> names = table.columnNames(index.columnIds());
         @Nullable Object[] values =
                 session.firstRow(
                         table.oid(),
@@ -291,17 +261,6 @@ public final class IndexChanges {
             }
             throw new Backfill(session).duplicate(table, index, row);
         }
-    }
-
-    /// ADD PRIMARY KEY.
-    public void addPrimaryKey(
-            TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
-        refuseSecondPrimaryKey(found, key.position());
-        SchemaTransaction changes = session.changes();
-        changes.lock(DdlLock.ALTER, found);
-        TableDescriptor before = current(changes, found);
-        IndexDescriptor primary = builder.index(key, 1, before.visibleColumns());
-        putPrimaryKey(primary, before, before, session);
     }
 
     /// Builds a new primary key. Unless it is deferrable, the rows move under it, and with them
@@ -323,17 +282,12 @@ public final class IndexChanges {
         for (int position : before.positionsOf(key)) {
             ColumnChanges.refuseNulls(before.columns().get(position), before, session);
         }
-        add(session.changes(), keyed, key.withStorage(meta.allocateIds(1), 1), session);
+        add(keyed, key.withStorage(meta.allocateIds(1), 1), session);
     }
 
     public static void refuseSecondPrimaryKey(TableDescriptor table, int position) {
         if (table.primaryKey() != null) {
-            throw new QuorateException(
-                            ErrorCode.INVALID_TABLE_DEFINITION,
-                            "multiple primary keys for table \""
-                                    + table.name()
-                                    + "\" are not allowed")
-                    .withPosition(position);
+            throw TableBuilder.secondPrimaryKey(table.name(), position);
         }
     }
 
@@ -362,17 +316,15 @@ public final class IndexChanges {
                             + "\" to \""
                             + name
                             + "\"");
-            if (isTaken(changes, found, name)) {
-                throw new QuorateException(
-                        ErrorCode.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
+            if (changes.known().isTaken(found.schema(), name)) {
+                throw DdlErrors.relationExists(name);
             }
         }
         ConstraintChanges.refuseTaken(found, name);
         if (key.primary()) {
             refuseSecondPrimaryKey(found, key.position());
         }
-        changes.lock(DdlLock.ALTER, found);
-        TableDescriptor table = current(changes, found);
+        TableDescriptor table = changes.takeOver(found);
         IndexDescriptor index =
                 existing.asConstraint(name, key.primary())
                         .withDeferral(TableBuilder.deferral(key.deferral()));
@@ -387,36 +339,21 @@ public final class IndexChanges {
         } else {
             // A deferrable constraint needs entries that allow duplicates.
             add(
-                    changes,
                     table.withoutIndex(index.oid()),
                     index.withStorage(meta.allocateIds(1), 1),
                     session);
         }
     }
 
-    private void add(
-            SchemaTransaction changes,
-            TableDescriptor table,
-            IndexDescriptor index,
-            DdlSession session) {
-        List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
-        secondary.add(index);
-        TableDescriptor indexed = table.withSecondary(secondary);
+    private static void add(TableDescriptor table, IndexDescriptor index, DdlSession session) {
+        TableDescriptor indexed = with(index, table);
         new Backfill(session).index(indexed, index);
-        changes.put(indexed);
+        session.changes().put(indexed);
     }
 
-    private static TableDescriptor current(SchemaTransaction changes, TableDescriptor found) {
-        TableDescriptor table = changes.known().table(found.oid());
-        if (table == null) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_TABLE, "relation \"" + found.name() + "\" does not exist");
-        }
-        return table;
-    }
-
-    private static boolean isTaken(SchemaTransaction changes, TableDescriptor table, String name) {
-        return changes.known().isTaken(table.schema(), name);
+    private static TableDescriptor with(IndexDescriptor index, TableDescriptor table) {
+        return table.withSecondary(
+                Stream.concat(table.secondary().stream(), Stream.of(index)).toList());
     }
 
     /// What the columns of the index are called: expressions as in a select list, or `expr`.
@@ -432,7 +369,7 @@ public final class IndexChanges {
     }
 
     static ColumnDescriptor columnOf(TableDescriptor table, String name) {
-        @Nullable ColumnDescriptor column = table.column(name);
+        ColumnDescriptor column = table.column(name);
         if (column == null) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");

@@ -250,6 +250,6 @@ record KeptRows(TableDescriptor before, TableDescriptor after, DdlSession sessio
     }
 
     private ColumnDescriptor oldOf(ColumnDescriptor column) {
-        return before.columns().get(before.positionOf(column.id()));
+        return before.columnById(column.id());
     }
 }

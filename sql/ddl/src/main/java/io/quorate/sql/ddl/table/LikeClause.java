@@ -1,7 +1,5 @@
 package io.quorate.sql.ddl.table;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.Relation;
@@ -20,6 +18,7 @@ import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlLock;
@@ -58,10 +57,7 @@ public final class LikeClause {
             session.principal().require(Right.USAGE, Securable.of(type));
             source = asTable(type, schema);
         } else {
-            throw new QuorateException(
-                            ErrorCode.UNDEFINED_TABLE,
-                            "relation \"" + String.join(".", name.parts()) + "\" does not exist")
-                    .withPosition(name.position());
+            throw DdlErrors.noRelation(name).withPosition(name.position());
         }
         StoredQuery query =
                 switch (found) {
@@ -86,14 +82,8 @@ public final class LikeClause {
                 .columns(
                         type.fields().stream()
                                 .map(field ->
-                                        new ColumnDescriptor(
-                                                        field.number(),
-                                                        field.name(),
-                                                        field.type(),
-                                                        false,
-                                                        null,
-                                                        Identity.NONE,
-                                                        null)
+                                        ColumnDescriptor.of(
+                                                        field.number(), field.name(), field.type())
                                                 .withDomain(type.domainOf(field.number()))
                                                 .withCollation(
                                                         type.collationOf(field.number(), schema)))
@@ -111,14 +101,8 @@ public final class LikeClause {
         if (!(source instanceof TableDescriptor table)) {
             for (RelationColumn column : source.columns()) {
                 builder.copiedColumn(
-                        new ColumnDescriptor(
-                                        0,
-                                        column.name(),
-                                        typeOf(column, position++),
-                                        column.notNull(),
-                                        null,
-                                        Identity.NONE,
-                                        null)
+                        ColumnDescriptor.of(0, column.name(), typeOf(column, position++))
+                                .withNotNull(column.notNull())
                                 .withCollation(column.collation()),
                         clause.position());
             }
@@ -154,41 +138,21 @@ public final class LikeClause {
                         .withIdentity(Identity.NONE)
                         .withNotNull(table.rejectsNull(column))
                         .withMissing(null);
-        if (column.identity() != Identity.NONE) {
-            if (includes("IDENTITY")) {
-                builder.copiedIdentity(
-                        copy, column.identity(), sequenceOf(table, column), clause.position());
-            } else {
-                builder.copiedColumn(copy, clause.position());
-            }
+        boolean isIdentity = column.identity() != Identity.NONE;
+        if (isIdentity && includes("IDENTITY")) {
+            SequenceDescriptor sequence = SequenceChanges.ownedBy(column, table, schema).getFirst();
+            builder.copiedIdentity(copy, column.identity(), sequence, clause.position());
             return;
         }
-        if (column.isGenerated()) {
-            String sql = column.defaultSql();
-            builder.copiedColumn(
-                    includes("GENERATED") && sql != null
-                            ? copy.generated(ColumnDescriptor.Generation.STORED, sql)
-                            : copy,
-                    clause.position());
-            return;
+        if (!isIdentity && includes(column.isGenerated() ? "GENERATED" : "DEFAULTS")) {
+            copy = copy.generated(column.generation(), column.defaultSql());
         }
-        builder.copiedColumn(
-                includes("DEFAULTS") ? copy.withDefault(column.defaultSql()) : copy,
-                clause.position());
-    }
-
-    private SequenceDescriptor sequenceOf(TableDescriptor table, ColumnDescriptor column) {
-        for (SequenceDescriptor sequence : schema.sequencesOf(table.oid())) {
-            if (sequence.ownerColumn() == column.id()) {
-                return sequence;
-            }
-        }
-        throw new IllegalStateException("an identity column owns a sequence");
+        builder.copiedColumn(copy, clause.position());
     }
 
     private void copyIndex(TableDescriptor table, IndexDescriptor index, TableBuilder builder) {
-        List<String> columns = names(table, index.columnIds());
-        List<String> included = names(table, index.includedIds());
+        List<String> columns = table.columnNames(index.columnIds());
+        List<String> included = table.columnNames(index.includedIds());
         if (index.primary() || index.constraint() != null) {
             builder.copiedKey(
                     new TableBuilder.Key(
@@ -225,8 +189,8 @@ public final class LikeClause {
             }
             ExclusionChanges.refuseCopyToPartitioned(index, made);
             IndexDescriptor copy =
-                    indexes.copy(index, table, TableChanges.current(changes, made), false, session);
-            PartitionKeys.checkKeys(TableChanges.current(changes, made));
+                    indexes.copy(index, table, changes.current(made), false, session);
+            PartitionKeys.checkKeys(changes.current(made));
             String comment =
                     schema.comments()
                             .get(new CommentTarget(CommentTarget.RELATION, index.oid(), 0));
@@ -236,12 +200,6 @@ public final class LikeClause {
         }
     }
 
-    private static List<String> names(TableDescriptor table, List<Integer> columnIds) {
-        return columnIds.stream()
-                .map(id -> table.columns().get(table.positionOf(id)).name())
-                .toList();
-    }
-
     private static boolean isCopy(
             TableDescriptor made, IndexDescriptor copy, TableDescriptor table, IndexDescriptor of) {
         if (copy.isPrimaryKey() || of.isPrimaryKey()) {
@@ -249,8 +207,8 @@ public final class LikeClause {
         }
         return copy.orders().equals(of.orders())
                 && copy.attributes().equals(of.attributes())
-                && names(made, copy.columnIds()).equals(names(table, of.columnIds()))
-                && names(made, copy.includedIds()).equals(names(table, of.includedIds()));
+                && made.columnNames(copy.columnIds()).equals(table.columnNames(of.columnIds()))
+                && made.columnNames(copy.includedIds()).equals(table.columnNames(of.includedIds()));
     }
 
     public void copyTo(DeclaredNotNulls notNulls) {

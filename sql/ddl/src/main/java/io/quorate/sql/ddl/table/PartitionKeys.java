@@ -8,7 +8,6 @@ import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.build.Trees;
-import java.util.ArrayList;
 import java.util.List;
 
 /// What a partition key demands of the unique indexes and the columns of its table.
@@ -25,14 +24,11 @@ public final class PartitionKeys {
 
     private static void checkIndex(IndexDescriptor index, TableDescriptor table) {
         IndexCollations.requireEnforceable(index, table);
-        List<String> names = new ArrayList<>();
-        for (int position : table.positionsOf(index)) {
-            names.add(table.columns().get(position).name());
-        }
-        checkKey(table, index.isPrimaryKey() ? "PRIMARY KEY" : "UNIQUE", names);
+        checkKey(table, index.isPrimaryKey(), table.columnNames(index.columnIds()));
     }
 
-    public static void checkKey(TableDescriptor table, String kind, List<String> columns) {
+    public static void checkKey(TableDescriptor table, boolean isPrimary, List<String> columns) {
+        String kind = isPrimary ? "PRIMARY KEY" : "UNIQUE";
         for (String key : table.inheritance().keys()) {
             if (!StoredExpressions.isColumn(key)) {
                 throw new QuorateException(

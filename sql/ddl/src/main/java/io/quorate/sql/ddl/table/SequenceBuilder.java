@@ -174,23 +174,12 @@ public final class SequenceBuilder {
     }
 
     static void requireInBounds(String what, long value, SequenceDescriptor sequence) {
+        String message = what + " value (" + value + ") cannot be ";
         if (value < sequence.minimum()) {
-            throw invalid(
-                    what
-                            + " value ("
-                            + value
-                            + ") cannot be less than MINVALUE ("
-                            + sequence.minimum()
-                            + ")");
+            throw invalid(message + "less than MINVALUE (" + sequence.minimum() + ")");
         }
         if (value > sequence.maximum()) {
-            throw invalid(
-                    what
-                            + " value ("
-                            + value
-                            + ") cannot be greater than MAXVALUE ("
-                            + sequence.maximum()
-                            + ")");
+            throw invalid(message + "greater than MAXVALUE (" + sequence.maximum() + ")");
         }
     }
 
@@ -233,11 +222,7 @@ public final class SequenceBuilder {
     }
 
     private static long lowest(SqlType type) {
-        return switch (type.lengthBytes()) {
-            case 2 -> Short.MIN_VALUE;
-            case 4 -> Integer.MIN_VALUE;
-            default -> Long.MIN_VALUE;
-        };
+        return -highest(type) - 1;
     }
 
     private static long highest(SqlType type) {

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
@@ -12,6 +13,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Constraint.SequenceOption;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 
@@ -50,16 +52,12 @@ public final class SequenceChanges {
 
     public void alter(ObjectStatement.AlterSequence statement) {
         QualifiedName name = statement.name();
-        Schema schema = session.changes().known();
-        String namespace = ObjectNames.schemaOf(name);
-        SequenceDescriptor sequence =
-                schema.findSequence(namespace, name.last(), session.searchPath());
+        SequenceDescriptor sequence = Relations.findSequence(name, session);
         if (sequence != null) {
             alter(sequence, statement.options());
         } else if (Relations.find(name, session) != null
-                || schema.findTableOfIndex(namespace, name.last(), session.searchPath()) != null) {
-            throw new QuorateException(
-                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + name.last() + "\" is not a sequence");
+                || Relations.findIndex(name, session) != null) {
+            throw DdlErrors.notA(ObjectKind.SEQUENCE, name.last());
         } else if (statement.ifExists()) {
             session.notice("00000", "relation \"" + name.last() + "\" does not exist, skipping");
         } else {
@@ -77,6 +75,14 @@ public final class SequenceChanges {
             SequenceBuilder.requireInBounds("RESTART", session.positionOf(old).value(), sequence);
         }
         session.changes().put(withOwner(sequence, options));
+    }
+
+    /// Returns the sequences that a column owns.
+    public static List<SequenceDescriptor> ownedBy(
+            ColumnDescriptor column, TableDescriptor table, Schema schema) {
+        return schema.sequencesOf(table.oid()).stream()
+                .filter(each -> each.ownerColumn() == column.id())
+                .toList();
     }
 
     /// TRUNCATE … RESTART IDENTITY.

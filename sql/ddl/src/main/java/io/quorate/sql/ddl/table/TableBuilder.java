@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,7 @@ public final class TableBuilder {
     private final List<Key> copiedKeys = new ArrayList<>();
     private final List<PendingCheck> checks = new ArrayList<>();
     private final List<PendingIndex> plainIndexes = new ArrayList<>();
-    private final List<PendingReference> references = new ArrayList<>();
+    private final List<Constraint.ForeignKey> references = new ArrayList<>();
     private final List<Constraint.Exclude> exclusions = new ArrayList<>();
     private final List<Name> notNullColumns = new ArrayList<>();
     private int nextColumnId = 1;
@@ -130,9 +131,6 @@ public final class TableBuilder {
 
     private record PendingCheck(
             @Nullable Name name, Expression condition, boolean noInherit, boolean isEnforced) {}
-
-    /// A FOREIGN KEY whose other table is looked up once this one is there.
-    private record PendingReference(Constraint.ForeignKey written, List<String> columns) {}
 
     /// A copy of an index that serves no constraint.
     private record PendingIndex(
@@ -202,17 +200,16 @@ public final class TableBuilder {
                 serial != null
                         ? serial
                         : TypeResolver.resolve(definition.type(), schema, session.searchPath());
-        ColumnDescriptor column =
-                new ColumnDescriptor(id, name, type, isSerial, null, Identity.NONE, null);
         TypeDescriptor made = TypeResolver.made(definition.type(), schema, session.searchPath());
-        long domain = TypeResolver.declaredOid(definition.type(), schema, session.searchPath());
-        if (domain != 0) {
-            column = column.withDomain(domain);
-        }
-        column =
-                column.withCollation(
-                        ColumnCollations.of(definition.collation(), type, made, session));
-        column = column.withDimensions(definition.type().arrayBounds().size());
+        ColumnDescriptor column =
+                ColumnDescriptor.of(id, name, type)
+                        .withNotNull(isSerial)
+                        .withDomain(
+                                TypeResolver.declaredOid(
+                                        definition.type(), schema, session.searchPath()))
+                        .withCollation(
+                                ColumnCollations.of(definition.collation(), type, made, session))
+                        .withDimensions(definition.type().arrayBounds().size());
         ColumnClauses.check(definition, tableName);
         if (isSerial) {
             column = column.withDefault(nextOf(ownSequence(column, type, List.of())));
@@ -435,10 +432,7 @@ public final class TableBuilder {
         switch (constraint) {
             case Constraint.Key key -> key(key, key.columns().stream().map(Name::text).toList());
             case Constraint.Check check -> check(check);
-            case Constraint.ForeignKey key ->
-                    references.add(
-                            new PendingReference(
-                                    key, key.columns().stream().map(Name::text).toList()));
+            case Constraint.ForeignKey key -> references.add(key);
             case Constraint.Exclude exclude -> exclusions.add(exclude);
             case Constraint.NotNullOn written ->
                     notNullColumns.add(DeclaredNotNulls.columnOf(written));
@@ -494,10 +488,6 @@ public final class TableBuilder {
         return keys;
     }
 
-    int nextColumnId() {
-        return nextColumnId;
-    }
-
     /// The new table, without its checks, and with its defaults not bound yet.
     public TableDescriptor build() {
         for (String name : conflicting) {
@@ -511,17 +501,14 @@ public final class TableBuilder {
         Key primaryKey = null;
         for (Key key : all) {
             if (key.primary() && primaryKey != null) {
-                throw new QuorateException(
-                                ErrorCode.INVALID_TABLE_DEFINITION,
-                                "multiple primary keys for table \""
-                                        + tableName
-                                        + "\" are not allowed")
-                        .withPosition(key.position());
+                throw secondPrimaryKey(tableName, key.position());
             }
             primaryKey = key.primary() ? key : primaryKey;
         }
         if (primaryKey != null) {
-            setNotNull(primaryKey);
+            primaryKey.columns().stream()
+                    .filter(name -> positionOf(name) >= 0)
+                    .forEach(this::setNotNull);
         }
         int keyId = 1;
         IndexDescriptor primary =
@@ -553,13 +540,23 @@ public final class TableBuilder {
         return session.changes().markedAsNew(table);
     }
 
+    static QuorateException secondPrimaryKey(String table, int position) {
+        return new QuorateException(
+                        ErrorCode.INVALID_TABLE_DEFINITION,
+                        "multiple primary keys for table \"" + table + "\" are not allowed")
+                .withPosition(position);
+    }
+
     public List<CheckDescriptor> buildChecks(TableDescriptor table) {
         return checks.stream().map(check -> buildCheck(check, table)).toList();
     }
 
     private CheckDescriptor buildCheck(PendingCheck check, TableDescriptor table) {
         Name written = check.name();
-        String name = written != null ? written.text() : checkName(check, table);
+        // A check is named after its column if it has just one, wherever it stands.
+        Set<String> named = Trees.columnNames(check.condition());
+        String column = named.size() == 1 ? named.iterator().next() : "";
+        String name = written != null ? written.text() : defaultName(column, "check", table);
         CheckDescriptor built =
                 new CheckDescriptor(
                         newIds.getAsLong(),
@@ -585,19 +582,17 @@ public final class TableBuilder {
     }
 
     private ForeignKeyDescriptor buildReference(
-            PendingReference reference, TableDescriptor itself, Schema schema) {
-        Constraint.ForeignKey written = reference.written();
+            Constraint.ForeignKey written, TableDescriptor itself, Schema schema) {
         Name name = written.name();
+        String columnNames =
+                written.columns().stream().map(Name::text).collect(Collectors.joining("_"));
         return ForeignKeys.resolve(
                 written,
-                reference.columns(),
                 itself,
                 ForeignKeys.referenced(written, itself, schema, session),
                 schema,
                 newIds.getAsLong(),
-                name != null
-                        ? name.text()
-                        : defaultName(String.join("_", reference.columns()), "fkey", itself));
+                name != null ? name.text() : defaultName(columnNames, "fkey", itself));
     }
 
     /// Chooses the name of a check or foreign key.
@@ -623,15 +618,8 @@ public final class TableBuilder {
     private boolean isWritten(String name) {
         return Stream.concat(
                         checks.stream().flatMap(each -> Stream.ofNullable(each.name())),
-                        references.stream()
-                                .flatMap(each -> Stream.ofNullable(each.written().name())))
+                        references.stream().flatMap(each -> Stream.ofNullable(each.name())))
                 .anyMatch(written -> written.text().equals(name));
-    }
-
-    /// A check is named after its column if it has just one, wherever it stands.
-    private String checkName(PendingCheck check, TableDescriptor table) {
-        Set<String> named = Trees.columnNames(check.condition());
-        return defaultName(named.size() == 1 ? named.iterator().next() : "", "check", table);
     }
 
     private IndexDescriptor plainIndex(PendingIndex index, int keyId) {
@@ -667,7 +655,9 @@ public final class TableBuilder {
     IndexDescriptor index(long indexOid, Key key, int keyId, List<ColumnDescriptor> of) {
         List<Integer> ids = new ArrayList<>();
         for (String name : key.columns()) {
-            ids.add(idOf(name, of, key.position()));
+            ColumnDescriptor column = columnOf(name, of, key.position());
+            requireIndexable(column);
+            ids.add(column.id());
         }
         if (ids.stream().distinct().count() < ids.size()) {
             throw new QuorateException(
@@ -730,12 +720,6 @@ public final class TableBuilder {
         }
     }
 
-    private static int idOf(String name, List<ColumnDescriptor> of, int position) {
-        ColumnDescriptor column = columnOf(name, of, position);
-        requireIndexable(column);
-        return column.id();
-    }
-
     private static ColumnDescriptor columnOf(String name, List<ColumnDescriptor> of, int position) {
         for (ColumnDescriptor column : of) {
             if (column.name().equals(name)) {
@@ -756,11 +740,6 @@ public final class TableBuilder {
                     "column \"%s\" of relation \"%s\" does not exist".formatted(name, tableName));
         }
         columns.set(position, columns.get(position).withNotNull(true));
-    }
-
-    private void setNotNull(Key primaryKey) {
-        columns.replaceAll(column ->
-                primaryKey.columns().contains(column.name()) ? column.withNotNull(true) : column);
     }
 
     private ColumnDescriptor constrain(ColumnDescriptor column, Constraint constraint) {
@@ -784,7 +763,7 @@ public final class TableBuilder {
             case Constraint.Identity identity -> identity(column, identity);
             case Constraint.Generated generated -> generated(column, generated);
             case Constraint.ForeignKey key -> {
-                references.add(new PendingReference(key, List.of(column.name())));
+                references.add(key.on(new Name(column.name(), 0)));
                 yield column;
             }
             case Constraint.Exclude exclude ->

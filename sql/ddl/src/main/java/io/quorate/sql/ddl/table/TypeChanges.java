@@ -4,7 +4,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.dependency.Dependency;
@@ -53,10 +52,10 @@ public final class TypeChanges {
 
     /// Checks the foreign keys of a table and those below it, once all have changed.
     public void checkForeignKeys(List<TableDescriptor> tables) {
-        tables.forEach(table -> checkReferences(actions, table, session.changes().known()));
+        tables.forEach(this::checkReferences);
         tables.stream()
                 .filter(table -> revalued.contains(table.oid()))
-                .forEach(table -> validateReferences(actions, table, session));
+                .forEach(this::validateReferences);
     }
 
     /// Returns the new descriptor of one table, and the work on its rows.
@@ -67,11 +66,11 @@ public final class TypeChanges {
             TableDescriptor found, TableDescriptor original, boolean isAlone) {
         SchemaTransaction changes = session.changes();
         for (AlterType action : actions) {
-            refuse(action, columnOf(found, action), found, session);
+            refuse(action, columnOf(found, action), found);
             PartitionKeys.refuseChange(found, action.column().text(), "alter column");
         }
-        changes.lock(DdlLock.ALTER, concerned(actions, found, session));
-        TableDescriptor before = TableChanges.current(changes, found);
+        changes.lock(DdlLock.ALTER, concerned(found));
+        TableDescriptor before = changes.current(found);
         List<ColumnDescriptor> columns = new ArrayList<>(before.columns());
         Map<Integer, Expression> using = new LinkedHashMap<>();
         for (AlterType action : actions) {
@@ -81,7 +80,7 @@ public final class TypeChanges {
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         "cannot alter type of column \"" + old.name() + "\" twice");
             }
-            ColumnDescriptor changed = retyped(old, action, before, session);
+            ColumnDescriptor changed = retyped(old, action, before);
             columns.replaceAll(each -> each.id() == changed.id() ? changed : each);
             // Of two changes of a column, the last gives its values. The first is only checked.
             Expression superseded =
@@ -100,8 +99,7 @@ public final class TypeChanges {
                                 RetypedExpressions.fit(
                                         before,
                                         before.withColumns(columns, before.nextColumnId()),
-                                        session),
-                                session),
+                                        session)),
                         session);
         // Dropping a column or a key leaves the original rows where they were.
         TableDescriptor source = using.isEmpty() ? before : original;
@@ -114,7 +112,7 @@ public final class TypeChanges {
             }
         }
         if (isAlone) {
-            checkReferences(actions, after, changes.known());
+            checkReferences(after);
         }
         KeptRows kept = new KeptRows(before, after, session);
         if (!kept.areValid(using)) {
@@ -152,8 +150,7 @@ public final class TypeChanges {
         return ColumnChanges.columnOf(table, action.column().text());
     }
 
-    private static void refuse(
-            AlterType action, ColumnDescriptor column, TableDescriptor table, DdlSession session) {
+    private void refuse(AlterType action, ColumnDescriptor column, TableDescriptor table) {
 
         if (column.isGenerated() && action.using() != null) {
             throw new QuorateException(
@@ -203,8 +200,7 @@ public final class TypeChanges {
     }
 
     /// The table and those that a changed column connects it with.
-    private static List<TableDescriptor> concerned(
-            List<AlterType> actions, TableDescriptor table, DdlSession session) {
+    private List<TableDescriptor> concerned(TableDescriptor table) {
         Schema schema = session.changes().known();
         List<TableDescriptor> concerned = new ArrayList<>(List.of(table));
         for (AlterType action : actions) {
@@ -224,8 +220,8 @@ public final class TypeChanges {
         return concerned;
     }
 
-    private static ColumnDescriptor retyped(
-            ColumnDescriptor old, AlterType action, TableDescriptor table, DdlSession session) {
+    private ColumnDescriptor retyped(
+            ColumnDescriptor old, AlterType action, TableDescriptor table) {
         Schema schema = session.changes().known();
         SqlType type = TypeResolver.resolve(action.type(), schema, session.searchPath());
         TypeDescriptor made = TypeResolver.made(action.type(), schema, session.searchPath());
@@ -253,16 +249,12 @@ public final class TypeChanges {
                     ErrorCode.INVALID_PARAMETER_VALUE,
                     "identity column type must be smallint, integer, or bigint");
         }
-        for (SequenceDescriptor sequence : changes.known().sequencesOf(table.oid())) {
-            if (sequence.ownerColumn() == column.id()) {
-                changes.put(SequenceBuilder.retyped(sequence, type));
-            }
-        }
+        SequenceChanges.ownedBy(column, table, changes.known())
+                .forEach(each -> changes.put(SequenceBuilder.retyped(each, type)));
     }
 
     /// With the types of what indexes hold as they follow from the columns now.
-    private static TableDescriptor withIndexedTypes(
-            TableDescriptor before, TableDescriptor table, DdlSession session) {
+    private TableDescriptor withIndexedTypes(TableDescriptor before, TableDescriptor table) {
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : table.columns()) {
             String sql = column.defaultSql();
@@ -295,8 +287,8 @@ public final class TypeChanges {
     }
 
     /// Compares the types of the foreign keys that use a changed column.
-    private static void checkReferences(
-            List<AlterType> actions, TableDescriptor after, Schema schema) {
+    private void checkReferences(TableDescriptor after) {
+        Schema schema = session.changes().known();
         List<Integer> changed = actions.stream().map(each -> columnOf(after, each).id()).toList();
         for (ForeignKeyDescriptor key : after.foreignKeys()) {
             boolean isOwn = key.referencedTable() == after.oid();
@@ -314,8 +306,7 @@ public final class TypeChanges {
     }
 
     /// New values must still refer to something, and be there for those that refer to them.
-    private static void validateReferences(
-            List<AlterType> actions, TableDescriptor after, DdlSession session) {
+    private void validateReferences(TableDescriptor after) {
         Schema schema = session.changes().known();
         List<Integer> changed = new ArrayList<>();
         actions.forEach(action -> changed.add(columnOf(after, action).id()));

@@ -10,13 +10,10 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
-import io.quorate.sql.ddl.resolve.ObjectNames;
-import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint.SequenceOption;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.kind.Persistence;
 import java.util.List;
@@ -103,8 +100,7 @@ public final class UnloggedRelations {
             acceptOnPartitioned(action, found, session);
             return;
         }
-        changes.lock(DdlLock.ALTER, found);
-        TableDescriptor table = TableChanges.current(changes, found);
+        TableDescriptor table = changes.takeOver(found);
         if (!isChange(action, table.schema(), table.name(), table.isUnlogged(), session)) {
             return;
         }
@@ -135,21 +131,7 @@ public final class UnloggedRelations {
         }
     }
 
-    /// Changes a sequence, and returns false if none has the name.
-    public static boolean setOfSequence(
-            QualifiedName name, AlterAction.SetLogged action, DdlSession session) {
-        SequenceDescriptor sequence =
-                session.changes()
-                        .known()
-                        .findSequence(
-                                ObjectNames.schemaOf(name), name.last(), session.searchPath());
-        if (sequence != null) {
-            set(action, sequence, session);
-        }
-        return sequence != null;
-    }
-
-    private static void set(
+    public static void set(
             AlterAction.SetLogged action, SequenceDescriptor sequence, DdlSession session) {
         if (isChange(action, sequence.schema(), sequence.name(), sequence.isUnlogged(), session)) {
             session.changes().locks().lockSequences(List.of(sequence.oid()));

@@ -51,7 +51,7 @@ public final class TriggerChanges {
     }
 
     public void create(CreateTrigger create) {
-        Relation relation = requireRelation(create.table());
+        Relation relation = Relations.requireUsable(create.table(), session);
         TriggerRules.requireSuited(relation, create);
         session.principal().require(Right.TRIGGER, Securable.of(relation));
         TriggerDescriptor.Constraint constraint = constraintOf(create);
@@ -112,11 +112,12 @@ public final class TriggerChanges {
             return null;
         }
         QualifiedName from = written.from();
-        Relation referenced = from == null ? null : requireRelation(from);
+        Relation referenced = from == null ? null : Relations.requireUsable(from, session);
         if (referenced != null) {
             session.principal().require(Right.TRIGGER, Securable.of(referenced));
             if (Schema.isTemporary(referenced.schema())
-                    && !Schema.isTemporary(requireRelation(create.table()).schema())) {
+                    && !Schema.isTemporary(
+                            Relations.requireUsable(create.table(), session).schema())) {
                 throw DdlErrors.unsupported(
                         "a temporary table in a trigger of a permanent table", written.position());
             }
@@ -128,17 +129,6 @@ public final class TriggerChanges {
                     case INITIALLY_DEFERRED -> Deferral.INITIALLY_DEFERRED;
                 },
                 referenced == null ? 0 : referenced.oid());
-    }
-
-    private Relation requireRelation(QualifiedName name) {
-        Relation relation = Relations.find(name, session);
-        if (relation == null) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_TABLE,
-                    "relation \"" + String.join(".", name.parts()) + "\" does not exist");
-        }
-        session.principal().requireOnSchema(Right.USAGE, relation.schema());
-        return relation;
     }
 
     /// Returns null unless the name means a built-in trigger function.
@@ -319,7 +309,7 @@ public final class TriggerChanges {
     }
 
     private TableDescriptor ownedTable(QualifiedName name, String trigger) {
-        Relation relation = requireRelation(name);
+        Relation relation = Relations.requireUsable(name, session);
         TableDescriptor table = TriggerStore.tableOf(relation);
         if (table == null) {
             throw missing(trigger, relation);

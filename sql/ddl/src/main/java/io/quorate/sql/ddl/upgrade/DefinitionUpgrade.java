@@ -25,7 +25,6 @@ import io.quorate.sql.ddl.recompute.Staleness;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
@@ -88,7 +87,7 @@ public final class DefinitionUpgrade {
             }
         }
         for (TableDescriptor found : tables) {
-            TableDescriptor table = TableChanges.current(changes, found);
+            TableDescriptor table = changes.current(found);
             changes.put(reindexed(table, bound(table)));
         }
         for (ViewDescriptor old : known.views()) {

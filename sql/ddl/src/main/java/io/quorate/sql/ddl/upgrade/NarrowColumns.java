@@ -17,7 +17,6 @@ import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.type.cast.Casts;
@@ -122,7 +121,7 @@ final class NarrowColumns {
             TableDescriptor table, List<ColumnDescriptor> narrow, DdlSession session) {
         SchemaTransaction changes = session.changes();
         changes.lock(DdlLock.ALTER, table);
-        TableDescriptor before = TableChanges.current(changes, table);
+        TableDescriptor before = changes.current(table);
         List<ColumnDescriptor> columns = new ArrayList<>(before.columns());
         columns.replaceAll(
                 each -> narrow.contains(each) ? each.withType(each.type().withTypmod(-1)) : each);

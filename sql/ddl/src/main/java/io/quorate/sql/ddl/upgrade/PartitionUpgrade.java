@@ -18,7 +18,6 @@ import io.quorate.sql.ddl.publication.ConvertedRoots;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.internal.job.Job;
 import io.quorate.sql.internal.job.JobSpec;
@@ -85,7 +84,7 @@ final class PartitionUpgrade {
         QueryRedirection.readersOf(found, changes.known())
                 .forEach(view -> changes.lock(DdlLock.MAY_ALTER, view));
         changes.lock(DdlLock.ALTER, found);
-        TableDescriptor old = TableChanges.current(changes, found);
+        TableDescriptor old = changes.current(found);
         session.jobs()
                 .run(
                         jobOf("partitions", old, session),
@@ -137,10 +136,9 @@ final class PartitionUpgrade {
                     "each row has been copied");
         }
         for (TableDescriptor partition : tables.partitions()) {
-            QueryRedirection.redirect(old, TableChanges.current(changes, partition), session);
+            QueryRedirection.redirect(old, changes.current(partition), session);
         }
-        keepPublished(
-                TableChanges.current(changes, old), before.replication().routesOf(old, before));
+        keepPublished(changes.current(old), before.replication().routesOf(old, before));
     }
 
     private void requireConvertible(Schema schema) {

@@ -19,7 +19,6 @@ import io.quorate.sql.catalog.part.StoredQuery.SourceColumn;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.TableChanges;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +54,7 @@ final class QueryRedirection {
             }
             if (!security.equals(found.rowSecurity())) {
                 changes.lock(DdlLock.ALTER, found);
-                changes.put(TableChanges.current(changes, found).withRowSecurity(security));
+                changes.put(changes.current(found).withRowSecurity(security));
             }
         }
         for (RoutineDescriptor routine :

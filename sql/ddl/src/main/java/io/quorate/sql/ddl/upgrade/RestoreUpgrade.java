@@ -4,7 +4,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.TableChanges;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -25,7 +24,7 @@ public final class RestoreUpgrade {
             TableDescriptor table = schema.table(oid);
             if (table != null && TableChecks.isUnmarked(table)) {
                 TableChecks.run(oid, session);
-                changes.put(TableChecks.marked(TableChanges.current(changes, table)));
+                changes.put(TableChecks.marked(changes.current(table)));
             }
         }
     }
