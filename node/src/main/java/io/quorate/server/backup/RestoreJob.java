@@ -36,10 +36,6 @@ public final class RestoreJob {
     private final BackupLocation location;
     private final boolean liftsRules;
 
-    public RestoreJob(JobContext context, BackupLocation location) {
-        this(context, location, false);
-    }
-
     /// @param liftsRules whether placement rules that the cluster cannot meet are removed, instead
     ///     of failing the restore
     public RestoreJob(JobContext context, BackupLocation location, boolean liftsRules) {

@@ -52,7 +52,10 @@ final class RestoreConsoleTest {
                         }
                     };
             assertThatThrownBy(() ->
-                            new RestoreJob(context(target, output), BackupLocation.of(backups))
+                            new RestoreJob(
+                                            context(target, output),
+                                            BackupLocation.of(backups),
+                                            false)
                                     .run(null))
                     .hasMessageContaining("due to user request");
             assertThatThrownBy(() -> target.connect(0, "quorate", ""))
@@ -64,7 +67,7 @@ final class RestoreConsoleTest {
     /// The restore changes the password of its own user.
     private static List<String> restoreAndListJobs(ServedCluster target)
             throws IOException, SQLException {
-        new RestoreJob(context(target, _ -> {}), BackupLocation.of(backups)).run(null);
+        new RestoreJob(context(target, _ -> {}), BackupLocation.of(backups), false).run(null);
         try (Connection sql = target.connect(0, "quorate", "secret")) {
             assertThat(ServedCluster.run(sql, "TABLE t")).containsExactly("7");
             return ServedCluster.run(

@@ -52,10 +52,6 @@ public final class MachineLifecycle {
         return stamp != NEVER_VALID && stamp == stamp();
     }
 
-    public boolean isActive() {
-        return state.phase() == Phase.ACTIVE;
-    }
-
     /// Whether the replica has ended in either way.
     public boolean isStopped() {
         Phase phase = state.phase();

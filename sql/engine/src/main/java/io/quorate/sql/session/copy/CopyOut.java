@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.PiecedBytes;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.CopyOutSource;
 import io.quorate.sql.exec.spill.RowSource;
@@ -52,16 +51,6 @@ final class CopyOut implements CopyOutSource {
     @Override
     public boolean binary() {
         return options.binary();
-    }
-
-    @Override
-    public @Nullable ByteSlice next() {
-        PiecedBytes piece = encodeNext();
-        if (piece == null) {
-            return null;
-        }
-        StatementMemory.need(piece.length());
-        return piece.toSlice();
     }
 
     @Override

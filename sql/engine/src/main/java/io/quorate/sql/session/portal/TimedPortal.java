@@ -253,11 +253,6 @@ public final class TimedPortal implements QueryPortal {
         }
 
         @Override
-        public @Nullable ByteSlice next() {
-            return TimedPortal.this.<@Nullable ByteSlice>timed(rows::next);
-        }
-
-        @Override
         public boolean nextWhile(Predicate<PiecedBytes> sink) {
             return timed(() -> rows.nextWhile(sink));
         }

@@ -213,7 +213,7 @@ final class S3BackupTest {
             backUp(url, location, 9, _ -> {});
             Retention.apply(context(url, _ -> {}), location, Duration.ofMillis(1));
             assertThat(server.keys(prefix + "/000001-")).isEmpty();
-            RestoreJob restore = new RestoreJob(context(url, _ -> {}), location);
+            RestoreJob restore = new RestoreJob(context(url, _ -> {}), location, false);
             restore.check(null);
 
             String lost = server.keys(prefix + "/000003-").getFirst();

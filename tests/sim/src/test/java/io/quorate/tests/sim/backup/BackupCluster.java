@@ -247,7 +247,9 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     /// As `--time` does.
     public void restoreTo(Path directory, Instant time) {
         try {
-            restore(directory, new RestoreJob(context(), location(directory)).timestampOf(time));
+            restore(
+                    directory,
+                    new RestoreJob(context(), location(directory), false).timestampOf(time));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

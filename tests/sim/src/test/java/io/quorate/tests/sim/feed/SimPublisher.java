@@ -98,7 +98,13 @@ final class SimPublisher implements Publisher {
                 call(() -> ((Portal.Outcome.CopyOut) bind(sql).execute(0, _ -> {})).source());
         return () -> {
             env.tasks().sleepNanos(5_000_000);
-            return call(rows::next);
+            List<ByteSlice> taken = new ArrayList<>();
+            call(() ->
+                    rows.nextWhile(piece -> {
+                        taken.add(piece.toSlice());
+                        return false;
+                    }));
+            return taken.isEmpty() ? null : taken.getFirst();
         };
     }
 
