@@ -20,7 +20,6 @@ import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.ExclusionChanges;
-import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.LikeClause;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionKeys;
@@ -36,12 +35,10 @@ import org.jspecify.annotations.Nullable;
 /// Runs CREATE TABLE.
 final class CreateTable {
     private final ClusterMeta meta;
-    private final IndexChanges indexes;
     private final DdlSession session;
 
     CreateTable(ClusterMeta meta, DdlSession session) {
         this.meta = meta;
-        this.indexes = new IndexChanges(meta);
         this.session = session;
     }
 
@@ -69,7 +66,7 @@ final class CreateTable {
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "ON COMMIT can only be used on temporary tables");
         }
-        Parentage parentage = new Parentage(indexes, session);
+        Parentage parentage = new Parentage(session);
         List<TableDescriptor> parents = parentage.parentsOf(statement, schemaName);
         IdBlock ids = new IdBlock(meta, TableBuilder.idsOf(statement.elements()));
         TableBuilder builder =
@@ -116,14 +113,14 @@ final class CreateTable {
             parentage.adopt(changes.current(bound), statement, parents, builder.inheritedColumns());
         }
         parameters.checkPlacement(changes.current(bound), TablePlacement.NONE, meta);
-        ExclusionChanges exclusions = new ExclusionChanges(indexes, session);
+        ExclusionChanges exclusions = new ExclusionChanges(session);
         builder.exclusions().forEach(each -> exclusions.add(each, changes.current(bound)));
         DeclaredNotNulls notNulls = new DeclaredNotNulls();
         statement.elements().forEach(notNulls::add);
         copied.forEach(like -> like.copyTo(notNulls));
         notNulls.applyTo(bound, session);
         copied.forEach(like -> like.copyComments(changes.current(bound), changes));
-        copied.forEach(like -> like.copyExpressionIndexes(bound, indexes, session));
+        copied.forEach(like -> like.copyExpressionIndexes(bound, session));
         return changes.current(bound);
     }
 

@@ -34,7 +34,6 @@ import io.quorate.sql.ddl.routine.RoutineChanges;
 import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
-import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
@@ -99,7 +98,7 @@ public final class DdlStatements {
             DdlSession session) {
         if (Relations.find(statement.name(), session) instanceof TableDescriptor table
                 && table.isPartitioned()) {
-            return new Parentage(new IndexChanges(meta), session).detachConcurrently(table, detach);
+            return new Parentage(session).detachConcurrently(table, detach);
         }
         new Alteration(statement, meta, regions, session).run();
         return List.of();
@@ -146,7 +145,7 @@ public final class DdlStatements {
                 yield "CREATE TABLE";
             }
             case TableStatement.CreateIndex create -> {
-                new IndexStatements(meta, session).create(create, false);
+                new IndexStatements(session).create(create, false);
                 yield "CREATE INDEX";
             }
             case TableStatement.AlterTable alter -> {

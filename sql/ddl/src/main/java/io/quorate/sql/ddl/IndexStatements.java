@@ -12,18 +12,15 @@ import io.quorate.sql.ddl.table.PartitionKeys;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.TableStatement;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Runs CREATE INDEX, and the steps of the concurrent forms of CREATE INDEX and DROP INDEX.
 public final class IndexStatements {
-    private final IndexChanges indexes;
     private final DdlSession session;
 
-    public IndexStatements(ClusterMeta meta, DdlSession session) {
-        this.indexes = new IndexChanges(meta);
+    public IndexStatements(DdlSession session) {
         this.session = session;
     }
 
@@ -48,13 +45,13 @@ public final class IndexStatements {
             PartitionKeys.checkKey(table, false, columns);
         }
         return table.isPartitioned()
-                ? new TreeIndexes(indexes, session).create(statement, table, isOnline)
-                : indexes.create(statement, table, isOnline, session);
+                ? new TreeIndexes(session).create(statement, table, isOnline)
+                : IndexChanges.create(statement, table, isOnline, session);
     }
 
     /// See [TreeIndexes#copyTo].
     public @Nullable Target copyTo(long partition, Target above) {
-        return new TreeIndexes(indexes, session).copyTo(partition, above);
+        return new TreeIndexes(session).copyTo(partition, above);
     }
 
     /// Drops an index with its copies, if it is still there.

@@ -27,7 +27,6 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.ForeignKeys;
-import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.TableBuilder;
 import io.quorate.sql.ddl.table.TableWork;
 import io.quorate.sql.ddl.table.UnloggedRelations;
@@ -54,7 +53,6 @@ public final class Alteration {
     final RegionAdmin regions;
     final DdlSession session;
     final SchemaTransaction changes;
-    final IndexChanges indexes;
     final InheritedParts parts;
 
     private final Schema original;
@@ -71,8 +69,7 @@ public final class Alteration {
         this.regions = regions;
         this.session = session;
         changes = session.changes();
-        indexes = new IndexChanges(meta);
-        parts = new InheritedParts(indexes, session);
+        parts = new InheritedParts(session);
         original = changes.known();
     }
 

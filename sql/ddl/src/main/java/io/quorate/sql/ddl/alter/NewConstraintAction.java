@@ -224,7 +224,7 @@ sealed interface NewConstraintAction extends TableAction {
                         IndexAdoption.find(key, key.usingIndex(), table, run.session);
                 return List.of(
                         new TableWork.Index(
-                                () -> run.indexes.adopt(key, index, table, run.session)));
+                                () -> IndexChanges.adopt(key, index, table, run.session)));
             }
             if (key.primary()) {
                 IndexChanges.refuseSecondPrimaryKey(table, key.position());
@@ -245,7 +245,7 @@ sealed interface NewConstraintAction extends TableAction {
         @Override
         public List<TableWork> change(TableDescriptor table) {
             refuseTakenByIndex(syntax.exclude().name(), table);
-            ExclusionChanges exclusions = new ExclusionChanges(run.indexes, run.session);
+            ExclusionChanges exclusions = new ExclusionChanges(run.session);
             return List.of(new TableWork.Index(() -> exclusions.add(syntax.exclude(), table)));
         }
     }
@@ -305,7 +305,7 @@ sealed interface NewConstraintAction extends TableAction {
         return new TableWork.Index(() -> {
             PartitionKeys.checkKey(table, key.primary(), key.columns());
             refuseTakenByIndex(key.name(), run.current(table));
-            run.indexes.addKey(builder, key, table, run.session);
+            IndexChanges.addKey(builder, key, table, run.session);
         });
     }
 

@@ -72,7 +72,7 @@ sealed interface PropertyAction extends TableAction {
 
         @Override
         public void apply(TableDescriptor table) {
-            new Parentage(run.indexes, run.session).attach(table, syntax);
+            new Parentage(run.session).attach(table, syntax);
         }
     }
 
@@ -85,7 +85,7 @@ sealed interface PropertyAction extends TableAction {
 
         @Override
         public void apply(TableDescriptor table) {
-            new Parentage(run.indexes, run.session).detach(table, syntax);
+            new Parentage(run.session).detach(table, syntax);
         }
     }
 
@@ -103,7 +103,7 @@ sealed interface PropertyAction extends TableAction {
 
         @Override
         public void apply(TableDescriptor table) {
-            new Parentage(run.indexes, run.session).inherit(table, syntax);
+            new Parentage(run.session).inherit(table, syntax);
         }
     }
 
@@ -116,7 +116,7 @@ sealed interface PropertyAction extends TableAction {
 
         @Override
         public void apply(TableDescriptor table) {
-            new Parentage(run.indexes, run.session).disinherit(table, syntax);
+            new Parentage(run.session).disinherit(table, syntax);
         }
     }
 

@@ -177,7 +177,7 @@ sealed interface RelationAction extends BoundAction {
 
         @Override
         public boolean execute() {
-            new TreeIndexes(run.indexes, run.session).attach(run.statement.name(), syntax.index());
+            new TreeIndexes(run.session).attach(run.statement.name(), syntax.index());
             return true;
         }
     }

@@ -27,12 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// Gives a child the checks, indexes and foreign keys of its parent, and so the tables below it. What the child already
 /// has is linked instead of built again. The caller has taken these tables over.
 public final class InheritedParts {
-    private final IndexChanges indexes;
     private final DdlSession session;
     private final SchemaTransaction changes;
 
-    public InheritedParts(IndexChanges indexes, DdlSession session) {
-        this.indexes = indexes;
+    public InheritedParts(DdlSession session) {
         this.session = session;
         this.changes = session.changes();
     }
@@ -206,7 +204,7 @@ public final class InheritedParts {
                             .map(ColumnDescriptor::name)
                             .toList());
         }
-        IndexDescriptor copy = indexes.copy(index, parent, partition, isOnline, session);
+        IndexDescriptor copy = IndexChanges.copy(index, parent, partition, isOnline, session);
         link(partition, copy.oid(), index.oid());
         return copy;
     }

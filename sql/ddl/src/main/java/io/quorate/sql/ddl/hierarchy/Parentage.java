@@ -23,7 +23,6 @@ import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ForeignKeys;
-import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.trigger.TriggerClones;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -42,10 +41,10 @@ public final class Parentage {
     private final SchemaTransaction changes;
     private final InheritedParts parts;
 
-    public Parentage(IndexChanges indexes, DdlSession session) {
+    public Parentage(DdlSession session) {
         this.session = session;
         this.changes = session.changes();
-        this.parts = new InheritedParts(indexes, session);
+        this.parts = new InheritedParts(session);
     }
 
     /// The parents that CREATE TABLE names, locked against other changes.

@@ -23,16 +23,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The indexes of partitioned tables. Such an index has no entries: each partition has a copy, which is linked to it.
 public final class TreeIndexes {
-    private final IndexChanges indexes;
     private final DdlSession session;
     private final SchemaTransaction changes;
     private final InheritedParts parts;
 
-    public TreeIndexes(IndexChanges indexes, DdlSession session) {
-        this.indexes = indexes;
+    public TreeIndexes(DdlSession session) {
         this.session = session;
         this.changes = session.changes();
-        this.parts = new InheritedParts(indexes, session);
+        this.parts = new InheritedParts(session);
     }
 
     /// As [io.quorate.sql.ddl.IndexStatements#create]. A concurrent build goes on with [#copyTo].
@@ -42,11 +40,11 @@ public final class TreeIndexes {
                 statement.name() != null
                         && changes.known().isTaken(table.schema(), statement.name().text());
         if (statement.only() || isSkipped || (isOnline && !changes.temporary().has(table))) {
-            return indexes.create(statement, table, isOnline, session);
+            return IndexChanges.create(statement, table, isOnline, session);
         }
         changes.lock(DdlLock.EXTEND, Hierarchy.tree(table, changes.known()));
         TableDescriptor before = changes.current(table);
-        indexes.create(statement, before, false, session);
+        IndexChanges.create(statement, before, false, session);
         parts.handDown(before);
         return null;
     }

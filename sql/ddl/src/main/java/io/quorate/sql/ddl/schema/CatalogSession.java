@@ -16,7 +16,9 @@ public interface CatalogSession extends NoticeSink {
     SchemaTransaction changes();
 
     /// An id that nothing else ever has.
-    long newId();
+    default long newId() {
+        return changes().newId();
+    }
 
     /// The role that runs the statement.
     Principal principal();

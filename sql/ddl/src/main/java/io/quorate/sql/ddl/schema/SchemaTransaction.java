@@ -140,8 +140,8 @@ public final class SchemaTransaction {
         return manager.newId();
     }
 
-    /// The first of so many consecutive ids.
-    long newIds(int count) {
+    /// Allocates consecutive ids, and returns the first.
+    public long newIds(int count) {
         return manager.newIds(count);
     }
 

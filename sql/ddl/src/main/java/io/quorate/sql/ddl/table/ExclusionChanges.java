@@ -30,12 +30,10 @@ import java.util.stream.IntStream;
 
 /// Creates EXCLUDE constraints, and finds those that a change affects.
 public final class ExclusionChanges {
-    private final IndexChanges indexes;
     private final DdlSession session;
     private final SchemaTransaction changes;
 
-    public ExclusionChanges(IndexChanges indexes, DdlSession session) {
-        this.indexes = indexes;
+    public ExclusionChanges(DdlSession session) {
         this.session = session;
         changes = session.changes();
     }
@@ -62,7 +60,7 @@ public final class ExclusionChanges {
         List<Integer> stored = new ArrayList<>(equal);
         stored.addAll(overlapping);
         String name = nameOf(written, table);
-        indexes.create(
+        IndexChanges.create(
                 statement(written, name, stored.stream().map(elements::get).toList(), table),
                 table,
                 false,

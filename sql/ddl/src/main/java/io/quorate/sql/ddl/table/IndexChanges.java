@@ -32,7 +32,6 @@ import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.type.SqlType;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,14 +42,10 @@ import org.jspecify.annotations.Nullable;
 /// CREATE INDEX, and the indexes behind ADD PRIMARY KEY and ADD UNIQUE. What is built for a table with rows
 /// lies under a number of its own.
 public final class IndexChanges {
-    private final ClusterMeta meta;
-
-    public IndexChanges(ClusterMeta meta) {
-        this.meta = meta;
-    }
+    private IndexChanges() {}
 
     /// As [io.quorate.sql.ddl.IndexStatements#create].
-    public @Nullable Target create(
+    public static @Nullable Target create(
             CreateIndex statement, TableDescriptor found, boolean isOnline, DdlSession session) {
         refuseUnsupported(statement, session);
         SchemaTransaction changes = session.changes();
@@ -88,7 +83,7 @@ public final class IndexChanges {
         List<ColumnDescriptor> all = new ArrayList<>(table.columns());
         all.addAll(hidden);
 
-        long oid = meta.allocateIds(2);
+        long oid = session.changes().newIds(2);
         IndexDescriptor index =
                 new IndexDescriptor(
                                 oid,
@@ -139,7 +134,7 @@ public final class IndexChanges {
     ///
     /// @param isOnline whether to add it empty, as the first step of a concurrent build
     /// @return the new index
-    public IndexDescriptor copy(
+    public static IndexDescriptor copy(
             IndexDescriptor index,
             TableDescriptor parent,
             TableDescriptor partition,
@@ -166,7 +161,7 @@ public final class IndexChanges {
                         each ->
                                 !schema.isTaken(partition.schema(), each)
                                         && !partition.hasConstraint(each));
-        long oid = meta.allocateIds(2);
+        long oid = session.changes().newIds(2);
         IndexDescriptor copy =
                 index.withColumns(id -> Check.present(ids.get(id), "the index is about it"))
                         .withOid(oid)
@@ -228,7 +223,7 @@ public final class IndexChanges {
     }
 
     /// Adds a primary key or a unique constraint.
-    public void addKey(
+    public static void addKey(
             TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
         TableDescriptor table = session.changes().takeOver(found);
         if (key.primary()) {
@@ -236,7 +231,7 @@ public final class IndexChanges {
             putPrimaryKey(builder.index(key, 1, table.visibleColumns()), table, table, session);
             return;
         }
-        long oid = meta.allocateIds(2);
+        long oid = session.changes().newIds(2);
         IndexDescriptor index = builder.index(oid, key, 1, table.visibleColumns());
         if (index.deferral().isDeferrable()) {
             refuseDuplicates(table, index, session);
@@ -267,7 +262,7 @@ public final class IndexChanges {
     /// every reference to them in the other indexes.
     ///
     /// @param table the next version of `before`, still without the key
-    private void putPrimaryKey(
+    private static void putPrimaryKey(
             IndexDescriptor declared,
             TableDescriptor before,
             TableDescriptor table,
@@ -282,7 +277,7 @@ public final class IndexChanges {
         for (int position : before.positionsOf(key)) {
             ColumnChanges.refuseNulls(before.columns().get(position), before, session);
         }
-        add(keyed, key.withStorage(meta.allocateIds(1), 1), session);
+        add(keyed, key.withStorage(session.newId(), 1), session);
     }
 
     public static void refuseSecondPrimaryKey(TableDescriptor table, int position) {
@@ -300,7 +295,7 @@ public final class IndexChanges {
     }
 
     /// ADD … USING INDEX. The index keeps its oid, and so the foreign keys that refer by it.
-    public void adopt(
+    public static void adopt(
             Constraint.Key key,
             IndexDescriptor existing,
             TableDescriptor found,
@@ -338,10 +333,7 @@ public final class IndexChanges {
             changes.put(table.withIndex(index));
         } else {
             // A deferrable constraint needs entries that allow duplicates.
-            add(
-                    table.withoutIndex(index.oid()),
-                    index.withStorage(meta.allocateIds(1), 1),
-                    session);
+            add(table.withoutIndex(index.oid()), index.withStorage(session.newId(), 1), session);
         }
     }
 

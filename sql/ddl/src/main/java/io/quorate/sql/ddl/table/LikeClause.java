@@ -177,8 +177,7 @@ public final class LikeClause {
     }
 
     /// The partial and expression indexes and exclusion constraints with their comments, once the new table is there.
-    public void copyExpressionIndexes(
-            TableDescriptor made, IndexChanges indexes, DdlSession session) {
+    public void copyExpressionIndexes(TableDescriptor made, DdlSession session) {
         if (!includes("INDEXES") || !(source instanceof TableDescriptor table)) {
             return;
         }
@@ -189,7 +188,7 @@ public final class LikeClause {
             }
             ExclusionChanges.refuseCopyToPartitioned(index, made);
             IndexDescriptor copy =
-                    indexes.copy(index, table, changes.current(made), false, session);
+                    IndexChanges.copy(index, table, changes.current(made), false, session);
             PartitionKeys.checkKeys(changes.current(made));
             String comment =
                     schema.comments()

@@ -46,13 +46,12 @@ final class ConcurrentStatements {
             SessionScope session,
             SchemaManager schemas,
             DdlStatements ddl,
-            IndexStatements steps,
             SchemaChange change,
             IntegrityStatements integrity) {
         this.session = session;
         this.schemas = schemas;
         this.ddl = ddl;
-        this.steps = steps;
+        this.steps = new IndexStatements(change);
         this.change = change;
         this.integrity = integrity;
         block = session.transactions().block();

@@ -521,11 +521,6 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
-    public long newId() {
-        return schemas.newId();
-    }
-
-    @Override
     public SequencePosition positionOf(SequenceDescriptor sequence) {
         return tools.sequences().position(sequence);
     }

@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.ddl.DdlStatements;
-import io.quorate.sql.ddl.IndexStatements;
 import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.region.RegionListing;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -528,12 +527,7 @@ public final class StatementDispatcher implements ClientStatements {
 
     private ConcurrentStatements concurrent(SchemaChange ddl) {
         return new ConcurrentStatements(
-                session,
-                services.schemas(),
-                services.ddlStatements(),
-                new IndexStatements(services.meta(), ddl),
-                ddl,
-                integrity(ddl));
+                session, services.schemas(), services.ddlStatements(), ddl, integrity(ddl));
     }
 
     private static UtilityResult done(String tag) {
