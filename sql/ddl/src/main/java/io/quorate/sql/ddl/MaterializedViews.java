@@ -9,8 +9,8 @@ import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.ObjectStatement.RefreshMaterializedView;
 import io.quorate.sql.parse.ast.QualifiedName;
 import java.util.Arrays;
@@ -21,7 +21,7 @@ import java.util.Arrays;
 final class MaterializedViews {
     private MaterializedViews() {}
 
-    static void refresh(RefreshMaterializedView statement, DdlSession session) {
+    static void refresh(RefreshMaterializedView statement, BuildSession session) {
         TableDescriptor found = find(statement.name(), session);
         MaterializedQuery query = found.query();
         if (query == null) {
@@ -44,7 +44,7 @@ final class MaterializedViews {
         session.changes().put(refreshed);
     }
 
-    private static TableDescriptor find(QualifiedName name, DdlSession session) {
+    private static TableDescriptor find(QualifiedName name, BuildSession session) {
         Relation found = Relations.find(name, session);
         if (found == null) {
             throw DdlErrors.noRelation(name);

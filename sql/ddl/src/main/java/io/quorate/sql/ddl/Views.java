@@ -17,8 +17,8 @@ import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.TypeResolver;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.parse.ast.Name;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class Views {
     private Views() {}
 
-    static void create(CreateView statement, DdlSession session) {
+    static void create(CreateView statement, CatalogSession session) {
         if (statement.persistence() == Persistence.UNLOGGED) {
             throw new QuorateException(
                     ErrorCode.SYNTAX_ERROR,
@@ -132,7 +132,7 @@ final class Views {
     }
 
     /// Records which of the view's columns can be changed through it.
-    private static ViewDescriptor withUpdatable(ViewDescriptor view, DdlSession session) {
+    private static ViewDescriptor withUpdatable(ViewDescriptor view, CatalogSession session) {
         List<Boolean> updatable = session.definitions().updatable(view, _ -> {});
         if (updatable == null) {
             return view;
@@ -152,7 +152,8 @@ final class Views {
     }
 
     /// A view of something temporary is temporary, too.
-    private static String placeOf(BoundView bound, String name, String place, DdlSession session) {
+    private static String placeOf(
+            BoundView bound, String name, String place, CatalogSession session) {
         TemporaryObjects temporary = session.changes().temporary();
         boolean becomesTemporary =
                 !Schema.isTemporary(place)
@@ -165,7 +166,7 @@ final class Views {
     }
 
     private static List<ViewColumn> columns(
-            CreateView statement, List<OutputColumn> outputs, DdlSession session) {
+            CreateView statement, List<OutputColumn> outputs, CatalogSession session) {
         List<Name> names = statement.columns();
         if (names.size() > outputs.size()) {
             throw new QuorateException(

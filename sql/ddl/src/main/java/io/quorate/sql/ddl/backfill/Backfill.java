@@ -12,7 +12,7 @@ import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.UsageCounter;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.vector.VectorMaintenance;
 import io.quorate.sql.exclusion.Conflict;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// else writes to the table. The entries lie under an index number that no schema knows yet, so they
 /// can be committed in pages: a failure leaves keys that nobody will ever read.
 public final class Backfill {
-    private final DdlSession session;
+    private final BuildSession session;
     private final long role;
 
     private final SchemaTransaction changes;
@@ -58,7 +58,7 @@ public final class Backfill {
     private final CapturedChanges captured;
 
     /// Reads with the session's transaction, which sees the rows of its own writing, too.
-    public Backfill(DdlSession session) {
+    public Backfill(BuildSession session) {
         this.session = session;
         role = session.principal().oid();
         changes = session.changes();
@@ -96,7 +96,7 @@ public final class Backfill {
 
     /// Throws 23P01 if the entries that were written for an exclusion constraint violate it.
     public static void checkExclusion(
-            TableDescriptor table, IndexDescriptor index, DdlSession session) {
+            TableDescriptor table, IndexDescriptor index, BuildSession session) {
         SchemaTransaction changes = session.changes();
         Conflict conflict =
                 new ExclusionIndex(new TableRows(table), index)

@@ -4,7 +4,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.collation.IndexCollations;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -19,7 +19,7 @@ public final class DeferrableKeys {
     /// Returns the index to store for a new key. Only a deferrable primary key differs from the
     /// declared index.
     public static IndexDescriptor indexFor(
-            IndexDescriptor declared, List<ColumnDescriptor> columns, DdlSession session) {
+            IndexDescriptor declared, List<ColumnDescriptor> columns, CatalogSession session) {
         if (!declared.isDeferrableRowKey()) {
             return declared;
         }
@@ -34,7 +34,7 @@ public final class DeferrableKeys {
     }
 
     /// Returns the form in which REINDEX of the primary index writes a table.
-    static TableDescriptor converted(TableDescriptor table, DdlSession session) {
+    static TableDescriptor converted(TableDescriptor table, CatalogSession session) {
         IndexDescriptor key = indexFor(table.primary(), table.columns(), session);
         return key.primary()
                 ? table

@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.largeobject.LargeObjectStore;
 import io.quorate.sql.type.SqlArray;
@@ -43,7 +43,7 @@ public final class StoredOids {
     private static final Set<Integer> PLAIN_OID = Set.of(SqlType.OID.oid());
 
     private final Mapping mapping;
-    private final DdlSession session;
+    private final BuildSession session;
 
     /// The source of a restore. Null for a template.
     private final @Nullable Schema past;
@@ -57,7 +57,7 @@ public final class StoredOids {
         @Nullable Long newOid(long old);
     }
 
-    public StoredOids(Mapping mapping, @Nullable Schema past, DdlSession session) {
+    public StoredOids(Mapping mapping, @Nullable Schema past, BuildSession session) {
         this.past = past;
         this.mapping = mapping;
         this.session = session;
@@ -72,7 +72,7 @@ public final class StoredOids {
             Renumbering numbers,
             Mapping roles,
             @Nullable Schema past,
-            DdlSession session) {
+            BuildSession session) {
         Schema copy = session.changes().catalog().schema(database);
         StoredOids oids =
                 new StoredOids(

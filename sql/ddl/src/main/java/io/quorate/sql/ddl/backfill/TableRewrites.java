@@ -5,7 +5,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredCodeSession.Author;
 import io.quorate.sql.exec.backfill.BuildPlan;
@@ -35,7 +35,7 @@ public final class TableRewrites {
             TableDescriptor before,
             TableDescriptor after,
             Map<Integer, Expression> using,
-            DdlSession session) {
+            BuildSession session) {
         rewrite(before, after, using, Author.OWNER, session.writerId(), session);
     }
 
@@ -44,12 +44,12 @@ public final class TableRewrites {
             TableDescriptor before,
             TableDescriptor after,
             Map<Integer, Expression> using,
-            DdlSession session) {
+            BuildSession session) {
         rewrite(before, after, using, Author.CALLER, session.writerId(), session);
     }
 
     /// As [#rewrite], for a change of the primary index alone. The rows keep their values and their `xmin`.
-    public static void rekey(TableDescriptor before, TableDescriptor after, DdlSession session) {
+    public static void rekey(TableDescriptor before, TableDescriptor after, BuildSession session) {
         // Asking for the id makes the xmin of the transaction's own rows final, before they are
         // copied.
         var _ = session.writerId();
@@ -62,7 +62,7 @@ public final class TableRewrites {
             Map<Integer, Expression> using,
             Author author,
             long writer,
-            DdlSession session) {
+            BuildSession session) {
         SchemaTransaction changes = session.changes();
         TableDescriptor moved = withoutMissingValues(after).withStorage(changes.newId());
         load(changes.transaction(), before, moved, using, author, writer, session);
@@ -90,7 +90,7 @@ public final class TableRewrites {
     ///
     /// @param change changes the visible columns of a row in place
     static void changeValues(
-            TableDescriptor table, Consumer<@Nullable Object[]> change, DdlSession session) {
+            TableDescriptor table, Consumer<@Nullable Object[]> change, BuildSession session) {
         SchemaTransaction changes = session.changes();
         TableDescriptor moved = withoutMissingValues(table).withStorage(changes.newId());
         Consumer<@Nullable Object[]> hiddenColumns = session.hiddenColumns(moved);
@@ -119,7 +119,7 @@ public final class TableRewrites {
             TableDescriptor older,
             TableDescriptor table,
             Map<Integer, Expression> using,
-            DdlSession session) {
+            BuildSession session) {
         SchemaTransaction changes = session.changes();
         changes.empty(withoutMissingValues(table), changes.newId());
         TableDescriptor emptied = changes.current(table);
@@ -163,7 +163,7 @@ public final class TableRewrites {
             Map<Integer, Expression> using,
             Author author,
             long writer,
-            DdlSession session) {
+            BuildSession session) {
         Backfill backfill = new Backfill(session);
         TableDescriptor converted = withoutGeneration(to, column -> keepsValues(column, from));
         RowMapping mapping =
@@ -212,7 +212,7 @@ public final class TableRewrites {
     }
 
     /// The rows of a table that is taken over move under hidden row ids. Its columns stay NOT NULL.
-    public static void dropPrimaryKey(TableDescriptor table, DdlSession session) {
+    public static void dropPrimaryKey(TableDescriptor table, BuildSession session) {
         rekey(table, table.withPrimary(IndexDescriptor.hiddenPrimary(1)), session);
     }
 }

@@ -16,7 +16,7 @@ import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.type.collation.Collation;
@@ -33,7 +33,7 @@ public final class IndexCollations {
 
     /// A hidden column with the collation of its expression.
     public static ColumnDescriptor derived(
-            ColumnDescriptor hidden, TableDescriptor table, DdlSession session) {
+            ColumnDescriptor hidden, TableDescriptor table, CatalogSession session) {
         return hidden.withCollation(
                 ColumnCollations.derived(
                         bound(hidden, table, session).collation(), hidden.type(), session));
@@ -46,7 +46,7 @@ public final class IndexCollations {
             TableStatement.CreateIndex statement,
             IndexDescriptor index,
             TableDescriptor table,
-            DdlSession session) {
+            CatalogSession session) {
         List<ColumnDescriptor> columns = table.columnsOf(index);
         List<ColumnOrder> orders = new ArrayList<>();
         for (ColumnOrder order : index.orders()) {
@@ -67,7 +67,7 @@ public final class IndexCollations {
 
     /// The operator classes for patterns sort by code point, whatever the column's collation.
     private static @Nullable Collation written(
-            TableStatement.IndexElement element, ColumnDescriptor column, DdlSession session) {
+            TableStatement.IndexElement element, ColumnDescriptor column, CatalogSession session) {
         QualifiedName name = element.collation();
         Collation named =
                 name == null ? null : ColumnCollations.named(name, column.type(), session);
@@ -90,7 +90,7 @@ public final class IndexCollations {
 
     /// The order of a column in the index of a PRIMARY KEY or UNIQUE constraint.
     public static ColumnOrder inKey(
-            ColumnDescriptor column, boolean isPrimary, DdlSession session) {
+            ColumnDescriptor column, boolean isPrimary, CatalogSession session) {
         refuseArray(column, column.collation());
         IcuLocale ofDatabase = session.changes().known().defaultLocale();
         return isPrimary
@@ -100,7 +100,7 @@ public final class IndexCollations {
 
     /// An index with the orders of a primary key, for rows that are yet to be written.
     public static IndexDescriptor asPrimary(
-            IndexDescriptor index, TableDescriptor table, DdlSession session) {
+            IndexDescriptor index, TableDescriptor table, CatalogSession session) {
         return index.withoutIcuVersion()
                 .withOrders(
                         table.columnsOf(index).stream()
@@ -143,7 +143,7 @@ public final class IndexCollations {
             @Nullable Collation written,
             ColumnDescriptor column,
             IndexDescriptor index,
-            DdlSession session) {
+            CatalogSession session) {
         Schema schema = session.changes().known();
         if (written != null
                 && Collation.appliesTo(column.type())
@@ -156,7 +156,7 @@ public final class IndexCollations {
 
     /// After ALTER COLUMN … TYPE: an index column follows its table column, unless it has a collation of its own.
     public static TableDescriptor retyped(
-            TableDescriptor before, TableDescriptor changed, DdlSession session) {
+            TableDescriptor before, TableDescriptor changed, CatalogSession session) {
         List<ColumnDescriptor> columns = new ArrayList<>(changed.columns());
         columns.replaceAll(
                 column -> column.isHidden() ? derived(column, changed, session) : column);
@@ -192,14 +192,14 @@ public final class IndexCollations {
     /// Whether the columns of two versions of a table have the same locales and classes. If not, the rows must be indexed and
     /// checked again.
     public static boolean keepsOrder(
-            TableDescriptor before, TableDescriptor after, DdlSession session) {
+            TableDescriptor before, TableDescriptor after, CatalogSession session) {
         return after.columns().stream()
                 .allMatch(column -> keepsOrder(before.columnById(column.id()), column, session));
     }
 
     /// Whether two versions of a column have the same locale and classes.
     public static boolean keepsOrder(
-            ColumnDescriptor old, ColumnDescriptor column, DdlSession session) {
+            ColumnDescriptor old, ColumnDescriptor column, CatalogSession session) {
         Schema schema = session.changes().known();
         return Objects.equals(
                         ColumnCollations.localeOf(column.type(), column.collation(), session),
@@ -210,7 +210,7 @@ public final class IndexCollations {
 
     /// Gives Unicode character classes to an index whose entries are yet to be written, if it can use them.
     public static IndexDescriptor withCurrentClasses(
-            IndexDescriptor index, TableDescriptor table, DdlSession session) {
+            IndexDescriptor index, TableDescriptor table, CatalogSession session) {
         // Another session may inline a routine that this one calls.
         boolean usesClasses =
                 !index.hasUnicodeClasses()
@@ -224,7 +224,7 @@ public final class IndexCollations {
     }
 
     private static IndexDescriptor marked(
-            IndexDescriptor unmarked, TableDescriptor table, DdlSession session) {
+            IndexDescriptor unmarked, TableDescriptor table, CatalogSession session) {
         IndexDescriptor index = withCurrentClasses(unmarked, table, session);
         for (ColumnDescriptor column : table.columns()) {
             if (column.isHidden()
@@ -239,7 +239,7 @@ public final class IndexCollations {
     }
 
     private static CollatedValue bound(
-            ColumnDescriptor hidden, TableDescriptor table, DdlSession session) {
+            ColumnDescriptor hidden, TableDescriptor table, CatalogSession session) {
         return session.definitions()
                 .bindKey(Check.present(hidden.defaultSql(), "it has an expression"), table);
     }

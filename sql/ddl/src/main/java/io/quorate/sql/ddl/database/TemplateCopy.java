@@ -9,7 +9,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.KeyCopies;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.backfill.StoredOids;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.load.PageWriter;
 import io.quorate.sql.sequence.Sequences;
@@ -35,7 +35,7 @@ final class TemplateCopy {
         return template.database().renumbered(numbers).copyAs(oid, name);
     }
 
-    void writeTo(DatabaseDescriptor database, DdlSession session, Sequences sequences) {
+    void writeTo(DatabaseDescriptor database, BuildSession session, Sequences sequences) {
         SchemaTransaction changes = session.changes();
         SchemaObjects copies = objects.renumbered(numbers);
         changes.changeIn(database.oid(), _ -> copies);

@@ -14,7 +14,7 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning.Bound;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.ddl.resolve.ObjectNames;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.optimize.range.CheckedPartitions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
@@ -38,7 +38,7 @@ final class BoundChecks {
     ///
     /// @param table the partition, or one below it
     static boolean proveInside(
-            TableDescriptor table, TableDescriptor partition, DdlSession session) {
+            TableDescriptor table, TableDescriptor partition, CatalogSession session) {
         Schema schema = session.changes().known();
         List<TableDescriptor> lineage = Hierarchy.lineage(partition, schema);
         for (int level = 1; level < lineage.size(); level++) {
@@ -59,12 +59,15 @@ final class BoundChecks {
 
     /// Whether the constraints of a table show that none of its rows fits a range or list bound of the parent.
     static boolean proveOutside(
-            TableDescriptor table, TableDescriptor parent, Bound bound, DdlSession session) {
+            TableDescriptor table, TableDescriptor parent, Bound bound, CatalogSession session) {
         return !possible(table, parent, List.of(bound, new Bound.Default()), session).get(0);
     }
 
     private static BitSet possible(
-            TableDescriptor table, TableDescriptor parent, List<Bound> bounds, DdlSession session) {
+            TableDescriptor table,
+            TableDescriptor parent,
+            List<Bound> bounds,
+            CatalogSession session) {
         DefinitionBinder binder = session.definitions();
         Inheritance.Key key =
                 Check.present(parent.inheritance().key(), "the parent of a partition has a key");
@@ -92,7 +95,7 @@ final class BoundChecks {
 
     /// The constraint that keeps a partition within its range and list bounds once it is detached; null if it has no such
     /// bounds, or its constraints already do that.
-    static @Nullable CheckDescriptor replacing(TableDescriptor partition, DdlSession session) {
+    static @Nullable CheckDescriptor replacing(TableDescriptor partition, CatalogSession session) {
         Schema schema = session.changes().known();
         List<TableDescriptor> lineage = Hierarchy.lineage(partition, schema);
         List<String> conditions = new ArrayList<>();
@@ -127,7 +130,7 @@ final class BoundChecks {
             TableDescriptor above,
             String condition,
             TableDescriptor partition,
-            DdlSession session) {
+            CatalogSession session) {
         Schema schema = session.changes().known();
         DefinitionBinder binder = session.definitions();
         TableDescriptor row = Collations.asKeyedBy(partition, above, schema);

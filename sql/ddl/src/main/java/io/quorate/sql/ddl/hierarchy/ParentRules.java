@@ -13,7 +13,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.parse.ast.QualifiedName;
 
@@ -25,7 +25,7 @@ public final class ParentRules {
 
     private ParentRules() {}
 
-    static TableDescriptor table(QualifiedName name, DdlSession session) {
+    static TableDescriptor table(QualifiedName name, CatalogSession session) {
         Relation found = Relations.require(name, session);
         if (!(found instanceof TableDescriptor table) || table.query() != null) {
             throw wrongType("\"%s\" is not a table".formatted(found.name()));

@@ -13,8 +13,8 @@ import io.quorate.sql.ddl.parameter.StorageParameter.InView;
 import io.quorate.sql.ddl.parameter.StorageParameter.Stored;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.region.TableReplicas;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
@@ -34,15 +34,15 @@ public final class WrittenParameters {
             StorageParameter parameter, @Nullable String text, @Nullable String value) {}
 
     private final List<Entry> entries;
-    private final DdlSession session;
+    private final CatalogSession session;
 
-    private WrittenParameters(List<Entry> entries, DdlSession session) {
+    private WrittenParameters(List<Entry> entries, CatalogSession session) {
         this.entries = entries;
         this.session = session;
     }
 
     public static WrittenParameters ofNewTable(
-            List<Option> options, boolean isPartitioned, DdlSession session) {
+            List<Option> options, boolean isPartitioned, CatalogSession session) {
         ParameterOwner owner = isPartitioned ? ParameterOwner.PARTITIONED : ParameterOwner.TABLE;
         return of(
                 options,
@@ -53,15 +53,15 @@ public final class WrittenParameters {
 
     /// @param method an access method that exists
     public static WrittenParameters ofNewIndex(
-            List<Option> options, String method, DdlSession session) {
+            List<Option> options, String method, CatalogSession session) {
         return of(options, false, Set.of(ownerOf(method)), session);
     }
 
-    public static WrittenParameters ofNewView(List<Option> options, DdlSession session) {
+    public static WrittenParameters ofNewView(List<Option> options, CatalogSession session) {
         return of(options, false, Set.of(ParameterOwner.VIEW), session);
     }
 
-    public static WrittenParameters ofOperatorClass(List<Option> options, DdlSession session) {
+    public static WrittenParameters ofOperatorClass(List<Option> options, CatalogSession session) {
         return of(options, false, Set.of(ParameterOwner.OPERATOR_CLASS), session);
     }
 
@@ -74,7 +74,10 @@ public final class WrittenParameters {
     ///
     /// @param owners the kinds whose parameters the object takes
     static WrittenParameters of(
-            List<Option> options, boolean resets, Set<ParameterOwner> owners, DdlSession session) {
+            List<Option> options,
+            boolean resets,
+            Set<ParameterOwner> owners,
+            CatalogSession session) {
         List<Entry> entries = new ArrayList<>();
         List<String> hints = new ArrayList<>();
         Set<String> seen = new HashSet<>();

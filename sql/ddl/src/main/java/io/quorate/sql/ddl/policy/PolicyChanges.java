@@ -16,7 +16,7 @@ import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Expression;
@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// Changes the row-level security of a table. Each change waits for the table's writers and gives it a new
 /// version, so no statement that begins after the commit runs with the old policies.
 public final class PolicyChanges {
-    private final DdlSession session;
+    private final CatalogSession session;
     private final SchemaTransaction changes;
 
-    public PolicyChanges(DdlSession session) {
+    public PolicyChanges(CatalogSession session) {
         this.session = session;
         changes = session.changes();
     }

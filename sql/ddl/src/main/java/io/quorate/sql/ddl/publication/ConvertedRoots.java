@@ -8,8 +8,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.feed.log.TableCapture;
@@ -35,7 +35,7 @@ public final class ConvertedRoots {
     /// Logs a deletion for each row that a converted root loses with some of its partitions.
     ///
     /// @param discarded the oids of the objects that are about to be truncated or dropped
-    public static void logDeletions(Set<Long> discarded, DdlSession session) {
+    public static void logDeletions(Set<Long> discarded, BuildSession session) {
         routesOfLostRows(discarded, session.changes().known())
                 .forEach((partition, routes) -> logRows(partition, routes, session));
     }
@@ -59,7 +59,7 @@ public final class ConvertedRoots {
     }
 
     private static void logRows(
-            TableDescriptor partition, List<Publication.Route> routes, DdlSession session) {
+            TableDescriptor partition, List<Publication.Route> routes, BuildSession session) {
         TableCapture capture =
                 session.captured()
                         .along(

@@ -11,8 +11,8 @@ import io.quorate.sql.catalog.Replication.Identity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Statement;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class PublicationUpkeep {
     private final Schema before;
     private final Schema after;
-    private final DdlSession session;
+    private final CatalogSession session;
     private final boolean cascades;
 
-    private PublicationUpkeep(Schema before, DdlSession session, boolean cascades) {
+    private PublicationUpkeep(Schema before, CatalogSession session, boolean cascades) {
         this.before = before;
         this.after = session.changes().known();
         this.session = session;
@@ -39,7 +39,7 @@ public final class PublicationUpkeep {
     }
 
     /// @param before the schema before the statement
-    public static void after(Statement statement, Schema before, DdlSession session) {
+    public static void after(Statement statement, Schema before, CatalogSession session) {
         if (!session.changes().known().replication().equals(Replication.NONE)) {
             new PublicationUpkeep(before, session, cascades(statement)).run();
         }

@@ -8,8 +8,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
@@ -20,7 +20,7 @@ public final class ReplicaIdentities {
     private ReplicaIdentities() {}
 
     public static void set(
-            AlterAction.SetReplicaIdentity action, TableDescriptor table, DdlSession session) {
+            AlterAction.SetReplicaIdentity action, TableDescriptor table, CatalogSession session) {
         SchemaTransaction changes = session.changes();
         Name index = action.index();
         Identity identity =

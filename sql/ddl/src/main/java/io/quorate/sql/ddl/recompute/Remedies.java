@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.dependency.Computation;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.parameter.UpgradeFindings;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
@@ -22,10 +22,10 @@ import java.util.stream.IntStream;
 /// quotes no row. Its statements stand between backticks, work under any search path, and delete no row.
 public final class Remedies {
     private final TableDescriptor table;
-    private final DdlSession session;
+    private final CatalogSession session;
     private final DefinitionBinder definitions;
 
-    Remedies(TableDescriptor table, DdlSession session) {
+    Remedies(TableDescriptor table, CatalogSession session) {
         this.table = table;
         this.session = session;
         definitions = session.definitions(List.of());

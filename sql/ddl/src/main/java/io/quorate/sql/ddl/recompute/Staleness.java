@@ -16,7 +16,7 @@ import io.quorate.sql.catalog.dependency.Computation.Kind;
 import io.quorate.sql.catalog.dependency.DefinitionFingerprint;
 import io.quorate.sql.catalog.dependency.DefinitionFingerprint.Aspect;
 import io.quorate.sql.catalog.dependency.DependencyClosure;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class Staleness {
     private static final Set<Aspect> ALL = Set.of(Aspect.values());
 
-    final DdlSession session;
+    final CatalogSession session;
 
     /// The session's database with the rules under which the tables were filled.
     private final Schema formerRules;
@@ -50,20 +50,20 @@ public abstract class Staleness {
         }
     }
 
-    Staleness(DdlSession session, Schema formerRules) {
+    Staleness(CatalogSession session, Schema formerRules) {
         this.session = session;
         this.formerRules = formerRules;
     }
 
     /// Compares the schema that a DDL statement leaves with the one that it found.
-    public static Staleness ofStatement(Schema before, DdlSession session) {
+    public static Staleness ofStatement(Schema before, CatalogSession session) {
         return new StatementChanges(before, session);
     }
 
     /// Compares the session's database with the same objects under another database's rules.
     ///
     /// @param other the database in which the tables were filled, or the database as it is to become
-    public static Staleness ofValues(DatabaseDescriptor other, DdlSession session) {
+    public static Staleness ofValues(DatabaseDescriptor other, CatalogSession session) {
         Schema live = session.changes().known();
         Schema former = withRulesOf(other, session.changes());
         return new Staleness(session, former) {
@@ -86,7 +86,7 @@ public abstract class Staleness {
     /// @param originals tables of `past`
     /// @param ids gives the live ids of the tables, and of all objects in their closures
     public static Staleness ofRestore(
-            Schema past, Collection<TableDescriptor> originals, IdMap ids, DdlSession session) {
+            Schema past, Collection<TableDescriptor> originals, IdMap ids, CatalogSession session) {
         Schema live = session.changes().known();
         Map<List<Object>, Computation> earlier = new HashMap<>();
         List<TableDescriptor> tables = new ArrayList<>();

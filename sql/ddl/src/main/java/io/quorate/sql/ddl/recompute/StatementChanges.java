@@ -12,7 +12,7 @@ import io.quorate.sql.catalog.dependency.DefinitionFingerprint;
 import io.quorate.sql.catalog.dependency.DefinitionFingerprint.Aspect;
 import io.quorate.sql.catalog.dependency.DependencyClosure;
 import io.quorate.sql.catalog.dependency.Dependents;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.type.SqlType;
@@ -47,7 +47,7 @@ final class StatementChanges extends Staleness {
     private boolean changesMappings;
     private String cause = "";
 
-    StatementChanges(Schema before, DdlSession session) {
+    StatementChanges(Schema before, CatalogSession session) {
         super(session, session.changes().known());
         this.before = before;
         after = session.changes().known();

@@ -3,7 +3,7 @@ package io.quorate.sql.ddl.recompute;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.dialect.ValuesVersion;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TextSearchTypes;
 import java.util.Collection;
@@ -33,7 +33,7 @@ public final class StoredStems {
 
     /// Warns of each such column in tables that were filled under another version than the session's.
     public static void warn(
-            Collection<TableDescriptor> tables, ValuesVersion from, DdlSession session) {
+            Collection<TableDescriptor> tables, ValuesVersion from, CatalogSession session) {
         List<TableDescriptor> withRows =
                 tables.stream().filter(each -> !each.isPartitioned()).toList();
         for (String column :

@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.placement.InheritedRules;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.List;
 import java.util.function.Consumer;
@@ -55,7 +55,10 @@ public final class PlacementOptions {
     ///
     /// @param table as changed, and known to the session
     public static void check(
-            TableDescriptor table, TablePlacement before, ClusterMeta meta, DdlSession session) {
+            TableDescriptor table,
+            TablePlacement before,
+            ClusterMeta meta,
+            CatalogSession session) {
         TablePlacement now = table.placement();
         if (Schema.isTemporary(table.schema()) && !now.equals(TablePlacement.NONE)) {
             throw new QuorateException(
@@ -81,7 +84,7 @@ public final class PlacementOptions {
         }
     }
 
-    private static void checkLeaderZone(TableDescriptor table, DdlSession session) {
+    private static void checkLeaderZone(TableDescriptor table, CatalogSession session) {
         Schema schema = session.changes().known();
         PlacementRule rule =
                 InheritedRules.ofTable(table, schema, InheritedRules.ofDatabase(schema));

@@ -5,7 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.region.ColocationGroup.Member;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.row.Keys;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -20,7 +20,7 @@ import java.util.TreeSet;
 /// Collects the keys at which SPLIT AT makes regions begin. A value of a group's first column cuts all its members.
 final class SplitKeys {
     private final CatalogPlacement placement;
-    private final DdlSession session;
+    private final CatalogSession session;
     private final Set<ByteSlice> keys = new LinkedHashSet<>();
 
     /// By the first key of the group.
@@ -28,7 +28,7 @@ final class SplitKeys {
 
     private record GroupCuts(ColocationGroup group, SortedSet<ByteSlice> values) {}
 
-    SplitKeys(CatalogPlacement placement, DdlSession session) {
+    SplitKeys(CatalogPlacement placement, CatalogSession session) {
         this.placement = placement;
         this.session = session;
     }
@@ -87,7 +87,7 @@ final class SplitKeys {
     }
 
     /// Returns the members that the session's role may place, and raises a notice about the others.
-    static List<Member> ownedMembers(ColocationGroup group, DdlSession session) {
+    static List<Member> ownedMembers(ColocationGroup group, CatalogSession session) {
         List<Member> members = group.members();
         List<Member> owned =
                 members.stream()

@@ -3,7 +3,7 @@ package io.quorate.sql.ddl.resolve;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.ast.Collated;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -28,7 +28,7 @@ public final class ColumnCollations {
             @Nullable QualifiedName written,
             SqlType type,
             @Nullable TypeDescriptor made,
-            DdlSession session) {
+            CatalogSession session) {
         if (written == null) {
             return made instanceof TypeDescriptor.DomainType domain ? domain.collation() : null;
         }
@@ -37,7 +37,7 @@ public final class ColumnCollations {
 
     /// Of a COLLATE clause; null if there is nothing to record.
     public static @Nullable Collation named(
-            @Nullable QualifiedName written, SqlType type, DdlSession session) {
+            @Nullable QualifiedName written, SqlType type, CatalogSession session) {
         return written == null
                 ? null
                 : CollationNames.resolveFor(
@@ -46,7 +46,7 @@ public final class ColumnCollations {
 
     /// Of a column that holds the values of an expression; null for the default, and where none is determined.
     public static @Nullable Collation derived(
-            Derivation derivation, SqlType type, DdlSession session) {
+            Derivation derivation, SqlType type, CatalogSession session) {
         return Collation.appliesTo(type) ? derivation.result() : null;
     }
 
@@ -54,12 +54,12 @@ public final class ColumnCollations {
     ///
     /// @param collation null for that of the type
     public static @Nullable IcuLocale localeOf(
-            SqlType type, @Nullable Collation collation, DdlSession session) {
+            SqlType type, @Nullable Collation collation, CatalogSession session) {
         return Collation.localeOf(Collations.effective(type, collation, session.changes().known()));
     }
 
     /// Raises a notice if an ICU locale stands in for one of the C library.
-    public static void announce(@Nullable IcuLocale locale, DdlSession session) {
+    public static void announce(@Nullable IcuLocale locale, CatalogSession session) {
         if (locale != null && locale.isLibc()) {
             session.notice(
                     "00000",
@@ -74,7 +74,7 @@ public final class ColumnCollations {
     }
 
     /// The predefined [extended][Collations#isExtended] collations that a statement names.
-    public static Set<Collation> extendedIn(Node statement, DdlSession session) {
+    public static Set<Collation> extendedIn(Node statement, CatalogSession session) {
         Set<Collation> seen = new LinkedHashSet<>();
         Trees.walk(
                 statement,

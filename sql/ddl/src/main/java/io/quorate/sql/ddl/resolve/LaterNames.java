@@ -13,7 +13,7 @@ import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.LaterName;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// by its creation, a rename or a move to another schema. The objects of earlier releases and their
 /// backups have none, so an upgrade has nothing to write.
 public final class LaterNames {
-    private final DdlSession session;
+    private final CatalogSession session;
     private final Schema after;
 
     /// By the oid of the object.
     private final Map<Long, LaterName> names = new TreeMap<>();
 
-    private LaterNames(DdlSession session) {
+    private LaterNames(CatalogSession session) {
         this.session = session;
         after = session.changes().known();
         after.database().laterNames().forEach(each -> names.put(each.object(), each));
@@ -39,7 +39,7 @@ public final class LaterNames {
     ///
     /// @param before the schema as the statement found it
     /// @param committed the node's newest catalog, which tells what others have named meanwhile
-    public static void update(Schema before, Catalog committed, DdlSession session) {
+    public static void update(Schema before, Catalog committed, CatalogSession session) {
         Schema after = session.changes().known();
         if (after == before || after.catalog().database(after.databaseOid()) == null) {
             return;
@@ -59,7 +59,7 @@ public final class LaterNames {
     /// age if the database's owner restores it. Any other role could undo the removal of an object
     /// that hid a built-in.
     public static void restore(
-            List<CatalogObject> originals, Schema source, IdMap ids, DdlSession session) {
+            List<CatalogObject> originals, Schema source, IdMap ids, CatalogSession session) {
         LaterNames update = new LaterNames(session);
         boolean keepsAge = session.principal().owns(Securable.of(update.after.database()));
         for (CatalogObject original : originals) {

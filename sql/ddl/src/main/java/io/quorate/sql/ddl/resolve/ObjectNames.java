@@ -4,7 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.listing.DefaultNames;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.kind.Persistence;
 import java.util.Set;
@@ -63,7 +63,7 @@ public final class ObjectNames {
 
     /// Returns the schema for a new relation, which may be the session's temporary one.
     public static String creationSchema(
-            QualifiedName name, Persistence persistence, DdlSession session) {
+            QualifiedName name, Persistence persistence, CatalogSession session) {
         String written = schemaOf(name);
         boolean isTemporary = persistence == Persistence.TEMPORARY;
         if (isTemporary && written != null && !written.equals(Schema.TEMPORARY)) {
@@ -77,7 +77,7 @@ public final class ObjectNames {
     }
 
     /// Returns the schema for a new object that cannot be temporary.
-    public static String creationSchema(QualifiedName name, DdlSession session) {
+    public static String creationSchema(QualifiedName name, CatalogSession session) {
         String written = schemaOf(name);
         String schema = written == null ? session.creationSchema() : written;
         if (schema.equals(Schema.PG_CATALOG) || schema.equals("information_schema")) {
@@ -91,7 +91,7 @@ public final class ObjectNames {
     /// Checks that a new relation can take a name. Returns false, after a notice, if the name is
     /// taken and the statement has IF NOT EXISTS.
     public static boolean isFree(
-            String inSchema, String name, boolean ifNotExists, DdlSession session) {
+            String inSchema, String name, boolean ifNotExists, CatalogSession session) {
         if (!session.changes().known().isTaken(inSchema, name)) {
             return true;
         }

@@ -9,7 +9,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -27,13 +27,13 @@ public final class Relations {
 
     private Relations() {}
 
-    public static @Nullable Relation find(QualifiedName name, DdlSession session) {
+    public static @Nullable Relation find(QualifiedName name, CatalogSession session) {
         return session.changes()
                 .known()
                 .find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
     }
 
-    public static Relation require(QualifiedName name, DdlSession session) {
+    public static Relation require(QualifiedName name, CatalogSession session) {
         Relation relation = find(name, session);
         if (relation == null) {
             throw DdlErrors.noRelation(name);
@@ -42,20 +42,20 @@ public final class Relations {
     }
 
     /// As [#require], and the role must have USAGE on the relation's schema.
-    public static Relation requireUsable(QualifiedName name, DdlSession session) {
+    public static Relation requireUsable(QualifiedName name, CatalogSession session) {
         Relation relation = require(name, session);
         session.principal().requireOnSchema(Right.USAGE, relation.schema());
         return relation;
     }
 
     public static @Nullable SequenceDescriptor findSequence(
-            QualifiedName name, DdlSession session) {
+            QualifiedName name, CatalogSession session) {
         return session.changes()
                 .known()
                 .findSequence(ObjectNames.schemaOf(name), name.last(), session.searchPath());
     }
 
-    public static @Nullable NamedIndex findIndex(QualifiedName name, DdlSession session) {
+    public static @Nullable NamedIndex findIndex(QualifiedName name, CatalogSession session) {
         Schema schema = session.changes().known();
         TableDescriptor table =
                 schema.findTableOfIndex(
@@ -78,7 +78,7 @@ public final class Relations {
         return ObjectKind.VIEW;
     }
 
-    public static @Nullable TableDescriptor findTable(QualifiedName name, DdlSession session) {
+    public static @Nullable TableDescriptor findTable(QualifiedName name, CatalogSession session) {
         return switch (find(name, session)) {
             case null -> null;
             case TableDescriptor table -> table;
@@ -87,7 +87,7 @@ public final class Relations {
         };
     }
 
-    public static TableDescriptor requireTable(QualifiedName name, DdlSession session) {
+    public static TableDescriptor requireTable(QualifiedName name, CatalogSession session) {
         TableDescriptor table = findTable(name, session);
         if (table == null) {
             throw DdlErrors.noRelation(name);
@@ -96,7 +96,7 @@ public final class Relations {
     }
 
     /// The tables that foreign keys in a statement refer to, those that are there, with their partitions.
-    public static List<TableDescriptor> referencedTables(Node statement, DdlSession session) {
+    public static List<TableDescriptor> referencedTables(Node statement, CatalogSession session) {
         List<TableDescriptor> tables = new ArrayList<>();
         Trees.walk(
                 statement,

@@ -9,7 +9,7 @@ import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.Label;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.CheckDescriptor;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
@@ -31,7 +31,7 @@ public final class UserTypes {
 
     private UserTypes() {}
 
-    public static void createEnum(ObjectStatement.CreateEnum statement, DdlSession session) {
+    public static void createEnum(ObjectStatement.CreateEnum statement, CatalogSession session) {
         String schemaName = ObjectNames.creationSchema(statement.name(), session);
         SchemaTransaction changes = session.changes();
         String name = free(statement.name(), schemaName, changes.known());
@@ -52,7 +52,7 @@ public final class UserTypes {
     }
 
     public static void createComposite(
-            ObjectStatement.CreateComposite statement, DdlSession session) {
+            ObjectStatement.CreateComposite statement, CatalogSession session) {
         String schemaName = ObjectNames.creationSchema(statement.name(), session);
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();
@@ -97,7 +97,7 @@ public final class UserTypes {
     }
 
     /// The declared oid of an attribute, or of what a domain is over.
-    public static long nestedDomain(TypeName written, DdlSession session) {
+    public static long nestedDomain(TypeName written, CatalogSession session) {
         return TypeResolver.declaredOid(written, session.changes().known(), session.searchPath());
     }
 
@@ -118,7 +118,7 @@ public final class UserTypes {
         }
     }
 
-    public static void addValue(ObjectStatement.AddEnumValue statement, DdlSession session) {
+    public static void addValue(ObjectStatement.AddEnumValue statement, CatalogSession session) {
         SchemaTransaction changes = session.changes();
         EnumType type = enumType(statement.type(), changes.known(), session);
         String text = statement.label();
@@ -196,7 +196,8 @@ public final class UserTypes {
         return label;
     }
 
-    public static void renameValue(ObjectStatement.RenameEnumValue statement, DdlSession session) {
+    public static void renameValue(
+            ObjectStatement.RenameEnumValue statement, CatalogSession session) {
         SchemaTransaction changes = session.changes();
         EnumType type = enumType(statement.type(), changes.known(), session);
         checkLabel(statement.to());
@@ -211,7 +212,7 @@ public final class UserTypes {
         changes.put(type.withLabels(labels));
     }
 
-    private static EnumType enumType(QualifiedName name, Schema schema, DdlSession session) {
+    private static EnumType enumType(QualifiedName name, Schema schema, CatalogSession session) {
         TypeDescriptor found = find(name, schema, session);
         if (found == null) {
             throw missing(name);
@@ -224,7 +225,7 @@ public final class UserTypes {
     }
 
     public static @Nullable TypeDescriptor find(
-            QualifiedName name, Schema schema, DdlSession session) {
+            QualifiedName name, Schema schema, CatalogSession session) {
         TypeDescriptor type =
                 schema.findType(ObjectNames.schemaOf(name), name.last(), session.searchPath());
         if (type instanceof TypeDescriptor.ExtensionType provided) {
@@ -240,7 +241,8 @@ public final class UserTypes {
     }
 
     /// @param schemaName where the domain goes
-    public static void createDomain(ObjectStatement.CreateDomain statement, DdlSession session) {
+    public static void createDomain(
+            ObjectStatement.CreateDomain statement, CatalogSession session) {
         String schemaName = ObjectNames.creationSchema(statement.name(), session);
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();

@@ -2,7 +2,7 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.KeyCopies;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.spill.Workspace;
@@ -20,14 +20,14 @@ final class FlashbackRows implements ObjectRestore.Rows {
     private final List<Consumer<KeySink>> copies = new ArrayList<>();
 
     /// @param adopt claims the old storage of a restored table, or returns false
-    FlashbackRows(History.Snapshot past, DdlSession session, Predicate<TableDescriptor> adopt) {
+    FlashbackRows(History.Snapshot past, BuildSession session, Predicate<TableDescriptor> adopt) {
         this.past = past;
         this.adopt = adopt;
         changes = session.changes();
         workspace = session.workspace();
     }
 
-    static FlashbackRows copied(History.Snapshot past, DdlSession session) {
+    static FlashbackRows copied(History.Snapshot past, BuildSession session) {
         return new FlashbackRows(past, session, _ -> false);
     }
 

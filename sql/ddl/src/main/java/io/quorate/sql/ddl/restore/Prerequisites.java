@@ -33,7 +33,7 @@ import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.catalog.reference.Reference.Target;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.ddl.upgrade.TextBodies;
 import io.quorate.sql.textsearch.Dictionary;
@@ -58,7 +58,7 @@ final class Prerequisites {
     private final Schema past;
     private final Schema live;
     private final Counterparts counterparts;
-    private final DdlSession session;
+    private final CatalogSession session;
 
     /// The oids of the objects that are restored anyway.
     private final Set<Long> restored;
@@ -85,7 +85,7 @@ final class Prerequisites {
             RestoreSource source,
             List<CatalogObject> objects,
             Set<Long> restored,
-            DdlSession session) {
+            CatalogSession session) {
         this.source = source;
         this.session = session;
         past = source.schema();

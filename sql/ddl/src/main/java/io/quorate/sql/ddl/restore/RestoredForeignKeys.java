@@ -14,7 +14,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredCodeSession;
 import io.quorate.sql.ddl.table.ForeignKeys;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,13 +32,13 @@ final class RestoredForeignKeys {
     private final Schema past;
     private final Counterparts counterparts;
     private final Set<Long> restored;
-    private final DdlSession session;
+    private final StoredCodeSession session;
 
     /// By their old oid, with the live table's ids.
     private final Map<Long, ForeignKeyDescriptor> outward = new TreeMap<>();
 
     /// @param restored the old oids of the restored tables
-    RestoredForeignKeys(RestoreSource source, Set<Long> restored, DdlSession session) {
+    RestoredForeignKeys(RestoreSource source, Set<Long> restored, StoredCodeSession session) {
         this.past = source.schema();
         this.counterparts = new Counterparts(source, session.changes().known());
         this.restored = restored;

@@ -7,7 +7,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.backfill.Renumbering;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.feed.log.TableCapture;
 import java.util.Collection;
@@ -18,7 +18,8 @@ final class RestoredReplication {
     private RestoredReplication() {}
 
     /// Gives a restored table its replica identity.
-    static void follow(TableDescriptor old, Schema past, Renumbering numbers, DdlSession session) {
+    static void follow(
+            TableDescriptor old, Schema past, Renumbering numbers, BuildSession session) {
         SchemaTransaction changes = session.changes();
         long oid = numbers.id(old.oid());
         Identity was = past.replication().identityOf(old.oid());
@@ -42,7 +43,7 @@ final class RestoredReplication {
     ///
     /// @param wereDropped whether consumers may still have the rows, so that a TRUNCATE comes first
     static void logRows(
-            Collection<TableDescriptor> restored, boolean wereDropped, DdlSession session) {
+            Collection<TableDescriptor> restored, boolean wereDropped, BuildSession session) {
         Schema live = session.changes().known();
         if (!live.replication().isCapturing()) {
             return;

@@ -21,7 +21,7 @@ import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.store.RemovalLog.OwnedChange;
 import io.quorate.sql.ddl.restore.LaterChanges.LastSeen;
 import io.quorate.sql.ddl.role.FormerRights;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.largeobject.LargeObject;
 import io.quorate.sql.largeobject.LargeObjectStore;
 import io.quorate.sql.parse.print.Identifiers;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// are found by oid, and get nothing that DROP OWNED or REASSIGN OWNED has taken since.
 final class RestoredRoles {
     private final RestoreSource source;
-    private final DdlSession session;
+    private final CatalogSession session;
     private final Schema past;
     private final Schema live;
     private final Set<String> warnings = new HashSet<>();
@@ -49,7 +49,7 @@ final class RestoredRoles {
     /// Null for a backup.
     private final @Nullable LaterChanges later;
 
-    RestoredRoles(RestoreSource source, DdlSession session) {
+    RestoredRoles(RestoreSource source, CatalogSession session) {
         this.source = source;
         this.session = session;
         past = source.schema();

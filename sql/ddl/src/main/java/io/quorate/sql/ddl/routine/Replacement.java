@@ -8,13 +8,13 @@ import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.dependency.DependencyGraph;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 
 /// What CREATE OR REPLACE must keep, so that stored calls stay valid.
 final class Replacement {
     private Replacement() {}
 
-    static void check(RoutineDescriptor old, RoutineDescriptor made, DdlSession session) {
+    static void check(RoutineDescriptor old, RoutineDescriptor made, CatalogSession session) {
         if (old.kind() != made.kind()) {
             String kind =
                     old.kind() == RoutineDescriptor.Kind.AGGREGATE

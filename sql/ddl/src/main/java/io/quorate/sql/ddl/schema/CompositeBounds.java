@@ -18,12 +18,12 @@ public final class CompositeBounds {
     private CompositeBounds() {}
 
     /// Throws 0A000 if a bound could not be read with the new definition of a composite type.
-    static void requireReadable(SqlType changed, DdlSession session) {
+    static void requireReadable(SqlType changed, CatalogSession session) {
         requireOfValues(changed, session, CompositeBounds::isReadable);
     }
 
     /// Throws 0A000 if a bound would lose its meaning with the new columns of a relation's row type.
-    public static void requireSameMeaning(SqlType old, SqlType changed, DdlSession session) {
+    public static void requireSameMeaning(SqlType old, SqlType changed, CatalogSession session) {
         if (old.fields().size() != changed.fields().size()) {
             requireReadable(changed, session);
         } else if (!fieldNumbers(old).equals(fieldNumbers(changed))) {
@@ -38,7 +38,7 @@ public final class CompositeBounds {
 
     /// Tests each bound value whose key contains the type, given the key's new type and the value's text.
     private static void requireOfValues(
-            SqlType changed, DdlSession session, BiPredicate<SqlType, String> isValid) {
+            SqlType changed, CatalogSession session, BiPredicate<SqlType, String> isValid) {
         Schema schema = session.changes().known();
         for (TableDescriptor table : schema.tables()) {
             List<String> keys = table.inheritance().keys();
@@ -60,7 +60,7 @@ public final class CompositeBounds {
 
     /// Returns the new type of a partition key, or null if it does not contain the changed type.
     private static @Nullable SqlType keyType(
-            String key, TableDescriptor table, SqlType changed, DdlSession session) {
+            String key, TableDescriptor table, SqlType changed, CatalogSession session) {
         SqlType type =
                 session.definitions()
                         .typeOfIndexed(session.definitions().parseStored(key), false, table);

@@ -23,13 +23,13 @@ public final class EmbeddedTypes {
     private EmbeddedTypes() {}
 
     /// Puts a type, and everything that is of it, in the place of the one with the same oid.
-    public static void replace(TypeDescriptor changed, DdlSession session) {
+    public static void replace(TypeDescriptor changed, CatalogSession session) {
         updateUsers(changed, session);
         session.changes().put(changed);
     }
 
     /// Descriptors hold copies of the types that they use.
-    public static void updateUsers(TypeDescriptor changed, DdlSession session) {
+    public static void updateUsers(TypeDescriptor changed, CatalogSession session) {
         SchemaTransaction changes = session.changes();
         SqlType type = changed.type();
         List<TableDescriptor> users = new ArrayList<>();
@@ -84,7 +84,7 @@ public final class EmbeddedTypes {
         }
     }
 
-    public static void refuseStored(TypeDescriptor type, DdlSession session) {
+    public static void refuseStored(TypeDescriptor type, CatalogSession session) {
         for (TableDescriptor table :
                 session.changes().known().referrersOf(type, TableDescriptor.class)) {
             for (ColumnDescriptor column : table.columns()) {

@@ -22,7 +22,7 @@ public final class StoredExpressions {
     }
 
     /// Turns the stored default or generation expression of another table's column into a [#draft].
-    public static ColumnDescriptor copied(ColumnDescriptor column, DdlSession session) {
+    public static ColumnDescriptor copied(ColumnDescriptor column, CatalogSession session) {
         String sql = column.defaultSql();
         return sql == null || UnboundText.isMarked(sql)
                 ? column
@@ -31,7 +31,7 @@ public final class StoredExpressions {
 
     /// A new column with its [draft][#draft] default or generation expression checked and bound.
     public static ColumnDescriptor bound(
-            ColumnDescriptor column, TableDescriptor table, DdlSession session) {
+            ColumnDescriptor column, TableDescriptor table, CatalogSession session) {
         String sql = column.defaultSql();
         if (sql == null) {
             return column;
@@ -47,7 +47,7 @@ public final class StoredExpressions {
             ColumnDescriptor column,
             @Nullable Expression expression,
             TableDescriptor table,
-            DdlSession session) {
+            CatalogSession session) {
         if (expression == null
                 || (expression instanceof Expression.NullLiteral
                         && column.domain() == 0

@@ -5,7 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Subscription;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.NoticeSink;
 import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.OnSubscription;
@@ -114,7 +114,7 @@ final class SubscriptionOptions {
     }
 
     /// Sends a notice for each parameter that only tunes PostgreSQL.
-    void noticeIneffective(DdlSession session) {
+    void noticeIneffective(NoticeSink session) {
         if (flag("binary", false)) {
             session.notice("00000", "\"binary\" has no effect: values are transferred as text");
         }

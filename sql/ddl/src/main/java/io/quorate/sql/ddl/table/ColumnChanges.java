@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.Relations;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredCodeSession;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Condition;
@@ -25,7 +25,7 @@ public final class ColumnChanges {
 
     /// Throws 23502 if a row of the table itself has no value in the column.
     public static void refuseNulls(
-            ColumnDescriptor column, TableDescriptor table, DdlSession session) {
+            ColumnDescriptor column, TableDescriptor table, StoredCodeSession session) {
         Expression value = Expressions.column(column.name());
         // IS NULL would also find a composite value whose fields are all null.
         Query nulls =

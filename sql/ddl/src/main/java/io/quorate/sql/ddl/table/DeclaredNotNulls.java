@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.NotNullNames;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Constraint;
@@ -92,7 +92,7 @@ public final class DeclaredNotNulls {
     }
 
     /// Stores the constraints. That of a column whose flag is not set is NOT VALID.
-    public void applyTo(TableDescriptor found, DdlSession session) {
+    public void applyTo(TableDescriptor found, CatalogSession session) {
         SchemaTransaction changes = session.changes();
         if (declared.isEmpty()) {
             return;

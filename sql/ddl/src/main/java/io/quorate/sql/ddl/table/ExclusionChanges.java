@@ -12,7 +12,7 @@ import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
@@ -30,10 +30,10 @@ import java.util.stream.IntStream;
 
 /// Creates EXCLUDE constraints, and finds those that a change affects.
 public final class ExclusionChanges {
-    private final DdlSession session;
+    private final BuildSession session;
     private final SchemaTransaction changes;
 
-    public ExclusionChanges(DdlSession session) {
+    public ExclusionChanges(BuildSession session) {
         this.session = session;
         changes = session.changes();
     }

@@ -19,7 +19,7 @@ import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredCodeSession;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
@@ -58,7 +58,7 @@ public final class ForeignKeys {
             Constraint.ForeignKey written,
             TableDescriptor itself,
             Schema schema,
-            DdlSession session) {
+            StoredCodeSession session) {
         QualifiedName name = written.table();
         String schemaName = ObjectNames.schemaOf(name);
         List<String> path = session.searchPath();
@@ -342,7 +342,7 @@ public final class ForeignKeys {
     ///
     /// @param exempt the oids of the tables whose rows, and whose partitions' rows, are not checked
     public static void requireNoOrphans(
-            List<TableDescriptor> truncated, Set<Long> exempt, DdlSession session) {
+            List<TableDescriptor> truncated, Set<Long> exempt, StoredCodeSession session) {
         Schema schema = session.changes().known();
         List<TableDescriptor> emptied =
                 truncated.stream()
@@ -376,7 +376,7 @@ public final class ForeignKeys {
             ForeignKeyDescriptor key,
             TableDescriptor table,
             TableDescriptor referenced,
-            DdlSession session) {
+            StoredCodeSession session) {
         if (!key.isEnforced()) {
             return;
         }
@@ -460,7 +460,7 @@ public final class ForeignKeys {
 
     /// 23503 if a row refers to one that the partition, or a partition below it, has.
     public static void requireUnreferenced(
-            TableDescriptor partition, Schema.Reference reference, DdlSession session) {
+            TableDescriptor partition, Schema.Reference reference, StoredCodeSession session) {
         ForeignKeyDescriptor key = reference.key();
         if (!key.isEnforced()) {
             return;
@@ -506,7 +506,7 @@ public final class ForeignKeys {
             ForeignKeyDescriptor key,
             TableDescriptor table,
             @Nullable Object[] values,
-            DdlSession session) {
+            StoredCodeSession session) {
         StringJoiner texts = new StringJoiner(", ");
         for (int i = 0; i < values.length; i++) {
             SqlType type = table.columnById(key.columnIds().get(i)).type();

@@ -7,7 +7,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.builtin.InstalledClasses;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.inverted.opclass.GistClass;
 import io.quorate.sql.inverted.opclass.OperatorClasses;
@@ -24,7 +24,7 @@ final class GistElements {
 
     private GistElements() {}
 
-    static SqlType typeOf(IndexElement element, TableDescriptor table, DdlSession session) {
+    static SqlType typeOf(IndexElement element, TableDescriptor table, CatalogSession session) {
         if (element.expression() instanceof Expression.ColumnReference reference
                 && reference.parts().size() == 1) {
             ColumnDescriptor column = IndexChanges.columnOf(table, reference.last());

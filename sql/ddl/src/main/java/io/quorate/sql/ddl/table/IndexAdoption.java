@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.IndexAttribute.BtreeClass;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.type.collation.Collation;
@@ -22,7 +22,7 @@ public final class IndexAdoption {
 
     /// The index that USING INDEX names; throws if it is unfit.
     public static IndexDescriptor find(
-            Constraint.Key key, Name name, TableDescriptor table, DdlSession session) {
+            Constraint.Key key, Name name, TableDescriptor table, CatalogSession session) {
         Schema schema = session.changes().known();
         String quoted = "\"" + name.text() + "\"";
         TableDescriptor owner = schema.findTableOfIndex(table.schema(), name.text(), List.of());

@@ -20,8 +20,8 @@ import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.parse.ast.Constraint;
@@ -46,7 +46,7 @@ public final class IndexChanges {
 
     /// As [io.quorate.sql.ddl.IndexStatements#create].
     public static @Nullable Target create(
-            CreateIndex statement, TableDescriptor found, boolean isOnline, DdlSession session) {
+            CreateIndex statement, TableDescriptor found, boolean isOnline, BuildSession session) {
         refuseUnsupported(statement, session);
         SchemaTransaction changes = session.changes();
         List<String> columns = columnNames(statement);
@@ -139,7 +139,7 @@ public final class IndexChanges {
             TableDescriptor parent,
             TableDescriptor partition,
             boolean isOnline,
-            DdlSession session) {
+            BuildSession session) {
         SchemaTransaction changes = session.changes();
         Map<Integer, Integer> ids = new HashMap<>();
         List<ColumnDescriptor> columns = new ArrayList<>(partition.columns());
@@ -212,7 +212,7 @@ public final class IndexChanges {
             String name,
             List<ColumnDescriptor> hidden,
             TableDescriptor table,
-            DdlSession session) {
+            BuildSession session) {
         SqlType type = session.definitions().typeOfIndexed(expression, isPredicate, table);
         String sql = session.definitions().key(expression, isPredicate, table);
         int id = table.nextColumnId() + hidden.size();
@@ -224,7 +224,10 @@ public final class IndexChanges {
 
     /// Adds a primary key or a unique constraint.
     public static void addKey(
-            TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
+            TableBuilder builder,
+            TableBuilder.Key key,
+            TableDescriptor found,
+            BuildSession session) {
         TableDescriptor table = session.changes().takeOver(found);
         if (key.primary()) {
             refuseSecondPrimaryKey(table, key.position());
@@ -241,7 +244,7 @@ public final class IndexChanges {
 
     /// An index that takes duplicates does not find any.
     private static void refuseDuplicates(
-            TableDescriptor table, IndexDescriptor index, DdlSession session) {
+            TableDescriptor table, IndexDescriptor index, BuildSession session) {
         List<String> names = table.columnNames(index.columnIds());
         @Nullable Object[] values =
                 session.firstRow(
@@ -266,7 +269,7 @@ public final class IndexChanges {
             IndexDescriptor declared,
             TableDescriptor before,
             TableDescriptor table,
-            DdlSession session) {
+            BuildSession session) {
         IndexDescriptor key = DeferrableKeys.indexFor(declared, table.columns(), session);
         TableDescriptor keyed = withNotNullColumns(key, table);
         if (key.primary()) {
@@ -299,7 +302,7 @@ public final class IndexChanges {
             Constraint.Key key,
             IndexDescriptor existing,
             TableDescriptor found,
-            DdlSession session) {
+            BuildSession session) {
 
         SchemaTransaction changes = session.changes();
         String name = key.name() == null ? existing.name() : key.name().text();
@@ -337,7 +340,7 @@ public final class IndexChanges {
         }
     }
 
-    private static void add(TableDescriptor table, IndexDescriptor index, DdlSession session) {
+    private static void add(TableDescriptor table, IndexDescriptor index, BuildSession session) {
         TableDescriptor indexed = with(index, table);
         new Backfill(session).index(indexed, index);
         session.changes().put(indexed);
@@ -369,7 +372,7 @@ public final class IndexChanges {
         return column;
     }
 
-    private static void refuseUnsupported(CreateIndex statement, DdlSession session) {
+    private static void refuseUnsupported(CreateIndex statement, BuildSession session) {
         switch (statement.method()) {
             case "btree" -> {
                 // It has every clause.
@@ -387,7 +390,7 @@ public final class IndexChanges {
 
     /// An index in order finds what those methods find. Their limits are kept, so that a statement means the
     /// same elsewhere.
-    private static void takeOtherMethod(CreateIndex statement, DdlSession session) {
+    private static void takeOtherMethod(CreateIndex statement, BuildSession session) {
         String method = "access method \"" + statement.method() + "\"";
         String beyond =
                 statement.unique()

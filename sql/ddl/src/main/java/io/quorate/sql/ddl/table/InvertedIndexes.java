@@ -12,7 +12,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.parameter.WrittenParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.inverted.opclass.OperatorClasses;
@@ -78,7 +78,7 @@ public final class InvertedIndexes {
 
     /// @param columns those of the index, in its order
     static IndexAttribute.Inverted define(
-            CreateIndex statement, List<ColumnDescriptor> columns, DdlSession session) {
+            CreateIndex statement, List<ColumnDescriptor> columns, CatalogSession session) {
         String method = statement.method();
         List<ColumnClass> classes = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
@@ -94,7 +94,7 @@ public final class InvertedIndexes {
 
     /// The class that an element names, or else the default of its type.
     static ColumnClass classOf(
-            String method, IndexElement element, SqlType type, DdlSession session) {
+            String method, IndexElement element, SqlType type, CatalogSession session) {
         QualifiedName written = element.operatorClass();
         OperatorClass chosen =
                 written == null
@@ -157,7 +157,7 @@ public final class InvertedIndexes {
                                 + " operator class for the data type.");
     }
 
-    private static OperatorClass named(String method, QualifiedName name, DdlSession session) {
+    private static OperatorClass named(String method, QualifiedName name, CatalogSession session) {
         Schema schema = session.changes().known();
         String namespace = ObjectNames.schemaOf(name);
         if (namespace != null && !namespace.equals(Schema.PG_CATALOG)) {

@@ -21,8 +21,8 @@ import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
+import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Name;
@@ -44,7 +44,7 @@ public final class LikeClause {
     /// The outputs of the query of a view or materialized view; empty for any other source.
     private final List<OutputColumn> outputs;
 
-    public LikeClause(Like clause, Schema schema, DdlSession session) {
+    public LikeClause(Like clause, Schema schema, BuildSession session) {
         this.clause = clause;
         this.schema = schema;
         QualifiedName name = clause.table();
@@ -177,7 +177,7 @@ public final class LikeClause {
     }
 
     /// The partial and expression indexes and exclusion constraints with their comments, once the new table is there.
-    public void copyExpressionIndexes(TableDescriptor made, DdlSession session) {
+    public void copyExpressionIndexes(TableDescriptor made, BuildSession session) {
         if (!includes("INDEXES") || !(source instanceof TableDescriptor table)) {
             return;
         }

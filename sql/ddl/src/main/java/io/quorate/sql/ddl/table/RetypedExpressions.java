@@ -7,7 +7,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.reference.BoundSql;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.build.Trees;
@@ -31,17 +31,19 @@ import org.jspecify.annotations.Nullable;
 final class RetypedExpressions {
     private final TableDescriptor before;
     private final TableDescriptor after;
-    private final DdlSession session;
+    private final CatalogSession session;
     private final DefinitionBinder binder;
 
-    private RetypedExpressions(TableDescriptor before, TableDescriptor after, DdlSession session) {
+    private RetypedExpressions(
+            TableDescriptor before, TableDescriptor after, CatalogSession session) {
         this.before = before;
         this.after = after;
         this.session = session;
         binder = session.definitions();
     }
 
-    static TableDescriptor fit(TableDescriptor before, TableDescriptor after, DdlSession session) {
+    static TableDescriptor fit(
+            TableDescriptor before, TableDescriptor after, CatalogSession session) {
         return new RetypedExpressions(before, after, session).fitAll();
     }
 

@@ -4,7 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.resolve.Relations;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -24,7 +24,7 @@ public final class StorageHints {
     private StorageHints() {}
 
     /// Checks a column's hint, which is a keyword and its value.
-    public static void acceptOfColumn(String hint, DdlSession session) {
+    public static void acceptOfColumn(String hint, CatalogSession session) {
         int space = hint.indexOf(' ');
         String value = hint.substring(space + 1);
         String error =
@@ -49,14 +49,14 @@ public final class StorageHints {
         session.notice("01000", "\"" + hint + "\" has no effect");
     }
 
-    public static void acceptTablespace(@Nullable Name tablespace, DdlSession session) {
+    public static void acceptTablespace(@Nullable Name tablespace, CatalogSession session) {
         if (tablespace != null) {
             session.notice("01000", "tablespace \"" + tablespace.text() + "\" has no effect");
         }
     }
 
     /// Checks what the statement names, and returns its command tag.
-    public static String accept(ObjectStatement.Tuning statement, DdlSession session) {
+    public static String accept(ObjectStatement.Tuning statement, CatalogSession session) {
         QualifiedName name = statement.table();
         if (name != null) {
             TableDescriptor table = Relations.requireTable(name, session);

@@ -25,7 +25,7 @@ import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.TypeResolver;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredCodeSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
@@ -61,7 +61,7 @@ public final class TableBuilder {
                     "bigserial", SqlType.INT8,
                     "serial8", SqlType.INT8);
 
-    private final DdlSession session;
+    private final StoredCodeSession session;
     private final LongSupplier newIds;
     private final Schema schema;
     private final String schemaName;
@@ -137,7 +137,7 @@ public final class TableBuilder {
             IndexDescriptor source, List<String> columns, List<String> included) {}
 
     public TableBuilder(
-            DdlSession session,
+            StoredCodeSession session,
             LongSupplier newIds,
             Schema schema,
             String schemaName,

@@ -10,7 +10,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint.SequenceOption;
@@ -27,7 +27,7 @@ public final class UnloggedRelations {
 
     /// Returns whether a new table is unlogged. A partition does not inherit the attribute.
     public static boolean ofTable(
-            TableStatement.CreateTable statement, String schema, DdlSession session) {
+            TableStatement.CreateTable statement, String schema, CatalogSession session) {
         boolean isUnlogged = ofNew(statement.persistence(), schema, session);
         if (isUnlogged
                 && statement.partitionBy() != null
@@ -41,7 +41,7 @@ public final class UnloggedRelations {
     /// Returns whether a new relation in this schema is unlogged, or throws if it cannot be.
     /// Until the cluster can record the attribute, a database without publications gets a logged
     /// relation, as from the nodes of the previous release.
-    public static boolean ofNew(Persistence persistence, String schema, DdlSession session) {
+    public static boolean ofNew(Persistence persistence, String schema, CatalogSession session) {
         if (persistence != Persistence.UNLOGGED) {
             return false;
         }
@@ -69,7 +69,7 @@ public final class UnloggedRelations {
             List<SequenceOption> options,
             boolean isTableUnlogged,
             String schema,
-            DdlSession session) {
+            CatalogSession session) {
         for (SequenceOption option : options) {
             if (option instanceof SequenceOption.Logging(boolean logged, _)) {
                 if (Schema.isTemporary(schema)) {
@@ -94,7 +94,7 @@ public final class UnloggedRelations {
 
     /// Changes a table and the sequences that it owns.
     public static void set(
-            AlterAction.SetLogged action, TableDescriptor found, DdlSession session) {
+            AlterAction.SetLogged action, TableDescriptor found, CatalogSession session) {
         SchemaTransaction changes = session.changes();
         if (found.isPartitioned()) {
             acceptOnPartitioned(action, found, session);
@@ -117,7 +117,7 @@ public final class UnloggedRelations {
     /// Refuses as PostgreSQL 18 does, unless nothing is to change. Version 15 ignores the action, so
     /// that partitions would stay published.
     private static void acceptOnPartitioned(
-            AlterAction.SetLogged action, TableDescriptor table, DdlSession session) {
+            AlterAction.SetLogged action, TableDescriptor table, CatalogSession session) {
         String words = action.logged() ? "SET LOGGED" : "SET UNLOGGED";
         if (session.changes().known().has(Difference.LOGGED_PARTITIONED_TABLES)
                 || Hierarchy.tree(table, session.changes().known()).stream()
@@ -132,7 +132,7 @@ public final class UnloggedRelations {
     }
 
     public static void set(
-            AlterAction.SetLogged action, SequenceDescriptor sequence, DdlSession session) {
+            AlterAction.SetLogged action, SequenceDescriptor sequence, CatalogSession session) {
         if (isChange(action, sequence.schema(), sequence.name(), sequence.isUnlogged(), session)) {
             session.changes().locks().lockSequences(List.of(sequence.oid()));
             session.changes().put(sequence.withUnlogged(!action.logged()));
@@ -144,7 +144,7 @@ public final class UnloggedRelations {
             String schema,
             String name,
             boolean isUnlogged,
-            DdlSession session) {
+            CatalogSession session) {
         if (Schema.isTemporary(schema)) {
             throw new QuorateException(
                     ErrorCode.INVALID_TABLE_DEFINITION,

@@ -7,7 +7,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.builtin.InstalledClasses;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
 import io.quorate.sql.type.SqlType;
@@ -21,7 +21,7 @@ final class VectorIndexes {
 
     private VectorIndexes() {}
 
-    static void refuseUnsupported(CreateIndex statement, DdlSession session) {
+    static void refuseUnsupported(CreateIndex statement, CatalogSession session) {
         if (session.changes().known().database().extension(AvailableExtension.VECTOR.sqlName())
                 == null) {
             throw new QuorateException(
@@ -35,7 +35,8 @@ final class VectorIndexes {
     }
 
     /// @param type of the index's column
-    static IndexAttribute.Vector define(CreateIndex statement, SqlType type, DdlSession session) {
+    static IndexAttribute.Vector define(
+            CreateIndex statement, SqlType type, CatalogSession session) {
         String method = statement.method();
         IndexAttribute.Vector vector =
                 new IndexAttribute.Vector(

@@ -7,7 +7,7 @@ import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.print.AstPrinter;
 import java.util.List;
@@ -15,10 +15,10 @@ import java.util.function.BiConsumer;
 
 /// Each partition has a clone of every row trigger of its parent. The caller has taken the partitions over.
 public final class TriggerClones {
-    private final DdlSession session;
+    private final CatalogSession session;
     private final TriggerStore store;
 
-    public TriggerClones(DdlSession session) {
+    public TriggerClones(CatalogSession session) {
         this.session = session;
         store = new TriggerStore(session);
     }

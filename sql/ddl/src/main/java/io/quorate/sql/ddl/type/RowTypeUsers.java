@@ -14,8 +14,8 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.CompositeBounds;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public final class RowTypeUsers {
     /// Runs after a statement that may have changed tables or views.
     ///
     /// @param before the schema as the statement found it
-    public static void update(Schema before, DdlSession session) {
+    public static void update(Schema before, CatalogSession session) {
         Schema after = session.changes().known();
         if (after == before) {
             return;
@@ -75,7 +75,7 @@ public final class RowTypeUsers {
 
     /// A partition key can have the row type through a column, a cast or a function's result.
     private static void protectBounds(
-            CatalogObject relation, SqlType old, SqlType now, DdlSession session) {
+            CatalogObject relation, SqlType old, SqlType now, CatalogSession session) {
         Schema schema = session.changes().known();
         if (isEmbedded(relation, schema)
                 || !schema.referrersOf(relation, RoutineDescriptor.class).isEmpty()
@@ -87,7 +87,7 @@ public final class RowTypeUsers {
 
     /// Throws 0A000 if a column's new type or collation could change what a table has computed with a cast to the row type.
     private static void protectComputedValues(
-            TableDescriptor old, TableDescriptor now, DdlSession session) {
+            TableDescriptor old, TableDescriptor now, CatalogSession session) {
         Schema schema = session.changes().known();
         if (!changesType(old, now) && !changesOrder(old, now, schema)) {
             return;
@@ -134,7 +134,7 @@ public final class RowTypeUsers {
                 .anyMatch(user -> EmbeddedTypes.in(user).contains(relation.oid()));
     }
 
-    private static void follow(TableDescriptor old, TableDescriptor now, DdlSession session) {
+    private static void follow(TableDescriptor old, TableDescriptor now, CatalogSession session) {
         if (changesType(old, now) || changesOrder(old, now, session.changes().known())) {
             EmbeddedTypes.refuseStored(old.rowType(), session);
         }

@@ -16,8 +16,8 @@ import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.StoredQuery.Source;
 import io.quorate.sql.catalog.part.StoredQuery.SourceColumn;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.DdlLock;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ final class QueryRedirection {
     /// Renumbers the views, policies and bound bodies that read a partition.
     ///
     /// @param old the table that stored the partition, and whose column numbers it had
-    static void redirect(TableDescriptor old, TableDescriptor partition, DdlSession session) {
+    static void redirect(TableDescriptor old, TableDescriptor partition, CatalogSession session) {
         SchemaTransaction changes = session.changes();
         UnaryOperator<StoredQuery> renumber = query -> renumbered(query, old, partition);
         for (TableDescriptor found :

@@ -5,7 +5,7 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Standard;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.recompute.Recomputation;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.print.AstPrinter;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class TextBodies {
 
     /// Binds the text bodies of routines. A body that does not bind becomes a quoted one, which
     /// also resolves its names at each call.
-    static void convert(Collection<RoutineDescriptor> routines, DdlSession session) {
+    static void convert(Collection<RoutineDescriptor> routines, CatalogSession session) {
         for (RoutineDescriptor routine : routines) {
             if (isIn(routine)) {
                 RoutineDescriptor bound = bound(routine, session.changes().known(), session);
@@ -34,7 +34,7 @@ public final class TextBodies {
     /// Returns a routine with its text body bound to a schema. The routine is unchanged if it has
     /// no such body, or if that does not bind.
     public static RoutineDescriptor bound(
-            RoutineDescriptor routine, Schema schema, DdlSession session) {
+            RoutineDescriptor routine, Schema schema, CatalogSession session) {
         if (!isIn(routine)) {
             return routine;
         }
@@ -51,7 +51,7 @@ public final class TextBodies {
         }
     }
 
-    private static RoutineDescriptor quoted(RoutineDescriptor routine, DdlSession session) {
+    private static RoutineDescriptor quoted(RoutineDescriptor routine, CatalogSession session) {
         session.warn(
                 "01000",
                 "the body of %s is not valid, and is kept as a quoted body"
