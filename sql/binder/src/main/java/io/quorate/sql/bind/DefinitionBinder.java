@@ -350,7 +350,7 @@ public final class DefinitionBinder {
 
     /// Throws what the expression of a generated column is refused with.
     public void checkGenerated(ColumnDescriptor column, TableDescriptor table) {
-        Expression expression = Parser.parseExpression(String.valueOf(column.defaultSql()));
+        Expression expression = Parser.parseExpression(String.valueOf(column.expressionSql()));
         Binding binding = binding(null);
         Expr bound =
                 binding.asNewDefinition(

@@ -116,7 +116,7 @@ public final class Deparser {
             Schema schema,
             List<String> searchPath,
             SessionFormat format) {
-        String sql = column.defaultSql();
+        String sql = column.expressionSql();
         if (!column.isHidden() || sql == null) {
             return column.name();
         }

@@ -59,7 +59,7 @@ public final class OutdatedIndexes {
         return !Exprs.isImmutable(expression)
                 || printsFloat(expression)
                 || printsBytes(expression)
-                || References.namesRoutine(column.defaultSql());
+                || References.namesRoutine(column.expressionSql());
     }
 
     /// Returns whether the result of an expression can depend on `extra_float_digits`.

@@ -273,7 +273,7 @@ public record SchemaIndex(
             if (descriptor instanceof TableDescriptor table) {
                 table.columns().stream()
                         .filter(ColumnDescriptor::isGenerated)
-                        .flatMap(column -> Stream.ofNullable(column.defaultSql()))
+                        .flatMap(column -> Stream.ofNullable(column.expressionSql()))
                         .forEach(texts::add);
                 table.checks().forEach(check -> texts.add(check.expressionSql()));
                 texts.addAll(table.partitionKeys());

@@ -51,7 +51,7 @@ record TableReferences(TableDescriptor table, References out) {
         CommentTarget self = relation(table.oid(), column.id());
         out.onType(self, column.type(), column.domain());
         out.onCollation(self, column.collation());
-        String sql = column.defaultSql();
+        String sql = column.expressionSql();
         if (sql != null && column.identity() == ColumnDescriptor.Identity.NONE) {
             CommentTarget value = new CommentTarget(Reference.DEFAULT, table.oid(), column.id());
             out.add(value, self, column.isGenerated() ? Type.INTERNAL : Type.AUTOMATIC);
@@ -77,7 +77,7 @@ record TableReferences(TableDescriptor table, References out) {
             if (!index.isAbout(column.id())) {
                 continue;
             }
-            String sql = column.defaultSql();
+            String sql = column.expressionSql();
             if (column.isHidden() && sql != null) {
                 out.onExpression(self, sql);
                 out.onCollation(self, column.collation());

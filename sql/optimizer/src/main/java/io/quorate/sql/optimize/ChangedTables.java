@@ -150,7 +150,7 @@ final class ChangedTables {
             ColumnDescriptor column, Expr value, TableDescriptor table) {
         BitSet inputs = new BitSet();
         inputs.or(Exprs.slots(value));
-        String sql = column.defaultSql();
+        String sql = column.expressionSql();
         if (!column.isHidden() && References.namesRoutine(sql)) {
             Expression text = Parser.parseExpression(Objects.requireNonNull(sql));
             for (String name : Trees.columnNames(text)) {

@@ -42,7 +42,7 @@ public final class TableExpressions {
         if (column.isGenerated()) {
             return Constant.nullOf(column.type());
         }
-        String sql = column.defaultSql();
+        String sql = column.expressionSql();
         DomainType domain = binding.context().schema().domain(column.domain());
         if (sql == null && domain != null) {
             sql = domain.defaultSql();
@@ -97,7 +97,7 @@ public final class TableExpressions {
         List<Assignment> generated = new ArrayList<>();
         for (int i = 0; i < table.columns().size(); i++) {
             ColumnDescriptor column = table.columns().get(i);
-            String sql = column.defaultSql();
+            String sql = column.expressionSql();
             if (column.isGenerated() && sql != null && wanted.test(column)) {
                 Expression expression = Parser.parseExpression(sql);
                 Expr value = generated(expression, column, table);
@@ -124,7 +124,8 @@ public final class TableExpressions {
         List<Assignment> hidden =
                 generatedOf(
                         table,
-                        column -> column.isHidden() && !UnboundText.isMarked(column.defaultSql()));
+                        column ->
+                                column.isHidden() && !UnboundText.isMarked(column.expressionSql()));
         hidden.removeIf(each ->
                 !OutdatedIndexes.areUsable(
                         table, table.columns().get(each.position()), each.value()));

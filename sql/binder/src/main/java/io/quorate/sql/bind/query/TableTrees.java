@@ -320,10 +320,10 @@ public final class TableTrees {
         for (TableDescriptor above : Hierarchy.lineage(table, schema)) {
             columns.replaceAll(column -> {
                 ColumnDescriptor origin = above.column(column.name());
-                return column.defaultSql() == null
+                return column.expressionSql() == null
                                 && origin != null
                                 && origin.identity() != ColumnDescriptor.Identity.NONE
-                        ? column.withDefault(origin.defaultSql())
+                        ? column.withDefault(origin.expressionSql())
                                 .withIdentity(ColumnDescriptor.Identity.BY_DEFAULT)
                         : column;
             });

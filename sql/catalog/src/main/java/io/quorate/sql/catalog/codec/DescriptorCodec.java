@@ -395,7 +395,8 @@ public final class DescriptorCodec {
         writeType(column.type(), out);
         CollationCodec.writeFlagged(column.notNull() ? 1 : 0, column.collation(), out);
         writeOptional(
-                column.defaultSql() == null ? null : ByteSlice.utf8(column.defaultSql()), out);
+                column.expressionSql() == null ? null : ByteSlice.utf8(column.expressionSql()),
+                out);
         PartCodecs.IDENTITY.write(column.identity(), out);
         writeOptional(column.missing(), out);
         out.putVarLong(column.domain());

@@ -55,7 +55,7 @@ public record Computation(Kind kind, String sql, CatalogObject definer, String n
         List<Computation> all = new ArrayList<>();
         if (object instanceof TableDescriptor table) {
             for (ColumnDescriptor column : table.columns()) {
-                if (column.isGenerated() && column.defaultSql() != null) {
+                if (column.isGenerated() && column.expressionSql() != null) {
                     all.add(of(column, table));
                 }
             }
@@ -74,7 +74,8 @@ public record Computation(Kind kind, String sql, CatalogObject definer, String n
     public static List<Computation> ofIndex(IndexDescriptor index, TableDescriptor table) {
         return table.columns().stream()
                 .filter(column -> column.isHidden() && index.isAbout(column.id()))
-                .filter(column -> !column.isSystem() && !UnboundText.isMarked(column.defaultSql()))
+                .filter(column ->
+                        !column.isSystem() && !UnboundText.isMarked(column.expressionSql()))
                 .map(column -> of(column, table))
                 .toList();
     }
@@ -82,7 +83,7 @@ public record Computation(Kind kind, String sql, CatalogObject definer, String n
     private static Computation of(ColumnDescriptor column, TableDescriptor table) {
         return new Computation(
                 column.isHidden() ? Kind.INDEX : Kind.GENERATED_COLUMN,
-                Check.present(column.defaultSql(), "a generated column has an expression"),
+                Check.present(column.expressionSql(), "a generated column has an expression"),
                 table,
                 column.name());
     }

@@ -71,7 +71,7 @@ public final class Uses {
     /// Whether a default, check, generated column or index of a table calls a user's function.
     public static boolean callRoutine(TableDescriptor table) {
         return Stream.concat(
-                        table.columns().stream().map(ColumnDescriptor::defaultSql),
+                        table.columns().stream().map(ColumnDescriptor::expressionSql),
                         table.checks().stream().map(CheckDescriptor::expressionSql))
                 .anyMatch(References::namesRoutine);
     }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param id its number in the table (`pg_attribute.attnum`), from 1, never reused; rows store values
 ///     under it
-/// @param defaultSql the DEFAULT expression as bound SQL, null where there is none
+/// @param expressionSql the default, generation or index expression as bound SQL; null for none
 /// @param domain its [declared oid][DeclaredDomains]; `type` has the base type of the domain
-/// @param generation whether `defaultSql` computes the values instead
+/// @param generation whether `expressionSql` computes the values instead
 /// @param missing the encoded value of rows written before the column was added, null for NULL
 /// @param dimensions of an array as declared, which bind nothing; 0 where it is none
 /// @param collation its own or its domain's; null for the default
@@ -22,7 +22,7 @@ public record ColumnDescriptor(
         String name,
         SqlType type,
         boolean notNull,
-        @Nullable String defaultSql,
+        @Nullable String expressionSql,
         Identity identity,
         @Nullable ByteSlice missing,
         long domain,
@@ -35,9 +35,9 @@ public record ColumnDescriptor(
     public enum Generation {
         /// From whoever writes, or its default.
         NONE,
-        /// Computed from the row by `defaultSql`, and stored: GENERATED ALWAYS AS … STORED.
+        /// Computed from the row by `expressionSql`, and stored: GENERATED ALWAYS AS … STORED.
         STORED,
-        /// Computed from the row by `defaultSql` for the sake of indexes, neither stored nor seen by users:
+        /// Computed from the row by `expressionSql` for the sake of indexes, neither stored nor seen by users:
         /// an expression that an index holds, or the condition of a partial index.
         HIDDEN
     }
@@ -47,7 +47,7 @@ public record ColumnDescriptor(
             String name,
             SqlType type,
             boolean notNull,
-            @Nullable String defaultSql,
+            @Nullable String expressionSql,
             Identity identity,
             @Nullable ByteSlice missing) {
         this(
@@ -55,7 +55,7 @@ public record ColumnDescriptor(
                 name,
                 type,
                 notNull,
-                defaultSql,
+                expressionSql,
                 identity,
                 missing,
                 0,
@@ -94,7 +94,7 @@ public record ColumnDescriptor(
 
     /// @param newDefaultSql null for none
     public ColumnDescriptor withDefault(@Nullable String newDefaultSql) {
-        return RecordCopy.of(this).set(ColumnDescriptor::defaultSql).to(newDefaultSql).build();
+        return RecordCopy.of(this).set(ColumnDescriptor::expressionSql).to(newDefaultSql).build();
     }
 
     public ColumnDescriptor withIdentity(Identity newIdentity) {
@@ -122,7 +122,7 @@ public record ColumnDescriptor(
         return RecordCopy.of(this)
                 .set(ColumnDescriptor::generation)
                 .to(newGeneration)
-                .set(ColumnDescriptor::defaultSql)
+                .set(ColumnDescriptor::expressionSql)
                 .to(expressionSql)
                 .build();
     }
@@ -155,7 +155,7 @@ public record ColumnDescriptor(
     public ColumnDescriptor renumbered(IdMap ids) {
         return RecordCopy.of(this)
                 .map(ColumnDescriptor::type, ids::type)
-                .map(ColumnDescriptor::defaultSql, ids::expression)
+                .map(ColumnDescriptor::expressionSql, ids::expression)
                 .map(ColumnDescriptor::domain, ids::id)
                 .map(ColumnDescriptor::collation, ids::collation)
                 .build();

@@ -75,7 +75,7 @@ public final class CatalogVersions {
     private void add(TableDescriptor table) {
         for (ColumnDescriptor column : table.columns()) {
             required.add(column.type());
-            addConstants(column.defaultSql());
+            addConstants(column.expressionSql());
         }
         table.checks().forEach(check -> addConstants(check.expressionSql()));
         for (TriggerDescriptor trigger : table.triggers()) {

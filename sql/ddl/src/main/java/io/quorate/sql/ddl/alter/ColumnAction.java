@@ -372,8 +372,8 @@ sealed interface ColumnAction extends TableAction {
             checks.replaceAll(check -> check.withExpression(rename.apply(check.expressionSql())));
             List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
             columns.replaceAll(each ->
-                    each.isGenerated() && each.defaultSql() != null
-                            ? each.withDefault(rename.apply(each.defaultSql()))
+                    each.isGenerated() && each.expressionSql() != null
+                            ? each.withDefault(rename.apply(each.expressionSql()))
                             : each);
             columns.set(index, columns.get(index).withName(to));
             return TableWork.store(

@@ -237,7 +237,7 @@ sealed interface ColumnRuleAction extends TableAction {
             if (column.identity() != Identity.NONE) {
                 throw wrong(column, table, "is already an identity column");
             }
-            if (column.defaultSql() != null) {
+            if (column.expressionSql() != null) {
                 throw wrong(column, table, "already has a default value");
             }
             TableBuilder builder = run.builder(table);

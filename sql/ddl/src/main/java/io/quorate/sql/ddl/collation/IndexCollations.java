@@ -241,6 +241,6 @@ public final class IndexCollations {
     private static CollatedValue bound(
             ColumnDescriptor hidden, TableDescriptor table, CatalogSession session) {
         return session.definitions()
-                .bindKey(Check.present(hidden.defaultSql(), "it has an expression"), table);
+                .bindKey(Check.present(hidden.expressionSql(), "it has an expression"), table);
     }
 }

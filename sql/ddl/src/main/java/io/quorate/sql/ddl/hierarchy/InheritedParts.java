@@ -269,7 +269,7 @@ public final class InheritedParts {
         return own.isHidden() == other.isHidden()
                 && (own.isHidden()
                         ? session.definitions()
-                                .areSame(own.defaultSql(), other.defaultSql(), partition)
+                                .areSame(own.expressionSql(), other.expressionSql(), partition)
                         : own.name().equals(other.name()));
     }
 

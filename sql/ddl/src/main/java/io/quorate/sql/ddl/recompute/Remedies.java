@@ -142,7 +142,7 @@ public final class Remedies {
     private String valueOf(int columnId, UnaryOperator<String> printer) {
         ColumnDescriptor column = table.columns().get(table.positionOf(columnId));
         return column.isHidden()
-                ? printer.apply(Objects.requireNonNull(column.defaultSql()))
+                ? printer.apply(Objects.requireNonNull(column.expressionSql()))
                 : Identifiers.quote(column.name());
     }
 

@@ -84,7 +84,7 @@ final class TableRecomputation {
     private static boolean isBound(TableDescriptor table, IndexDescriptor index) {
         return table.columns().stream()
                 .filter(column -> column.isHidden() && index.isAbout(column.id()))
-                .noneMatch(column -> UnboundText.isMarked(column.defaultSql()));
+                .noneMatch(column -> UnboundText.isMarked(column.expressionSql()));
     }
 
     private static List<IndexDescriptor> outdated(TableDescriptor table) {

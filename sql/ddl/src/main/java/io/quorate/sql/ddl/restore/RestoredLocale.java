@@ -125,7 +125,7 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
                         table.checks().stream().map(CheckDescriptor::expressionSql),
                         table.columns().stream()
                                 .filter(ColumnDescriptor::isGenerated)
-                                .map(column -> Objects.requireNonNull(column.defaultSql())));
+                                .map(column -> Objects.requireNonNull(column.expressionSql())));
         return table.columns().stream()
                         .anyMatch(column -> hasDomain(column) || differs(column.collation()))
                 || table.indexes().stream()

@@ -85,7 +85,7 @@ final class RestoredSequences {
     private static List<SequenceDescriptor> usedBy(TableDescriptor table, Schema schema) {
         List<Long> used = new ArrayList<>();
         for (ColumnDescriptor column : table.visibleColumns()) {
-            Uses.of(column.defaultSql(), schema).forEach(use -> used.add(use.object()));
+            Uses.of(column.expressionSql(), schema).forEach(use -> used.add(use.object()));
             for (TypeDescriptor.DomainType domain :
                     DeclaredDomains.ofWhole(column.domain(), schema)) {
                 Uses.of(domain.defaultSql(), schema).forEach(use -> used.add(use.object()));

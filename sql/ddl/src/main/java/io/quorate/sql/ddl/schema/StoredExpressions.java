@@ -23,7 +23,7 @@ public final class StoredExpressions {
 
     /// Turns the stored default or generation expression of another table's column into a [#draft].
     public static ColumnDescriptor copied(ColumnDescriptor column, CatalogSession session) {
-        String sql = column.defaultSql();
+        String sql = column.expressionSql();
         return sql == null || UnboundText.isMarked(sql)
                 ? column
                 : column.withDefault(AstPrinter.expression(session.definitions().parseStored(sql)));
@@ -32,7 +32,7 @@ public final class StoredExpressions {
     /// A new column with its [draft][#draft] default or generation expression checked and bound.
     public static ColumnDescriptor bound(
             ColumnDescriptor column, TableDescriptor table, CatalogSession session) {
-        String sql = column.defaultSql();
+        String sql = column.expressionSql();
         if (sql == null) {
             return column;
         }

@@ -68,7 +68,7 @@ public final class ColumnChanges {
         ColumnDescriptor own = child.column(column.name());
         if (column.isGenerated()
                 && own != null
-                && !binder.areSame(column.defaultSql(), own.defaultSql(), child)) {
+                && !binder.areSame(column.expressionSql(), own.expressionSql(), child)) {
             throw new QuorateException(
                     ErrorCode.DATATYPE_MISMATCH,
                     "column \"%s\" in child table has a conflicting generation expression"

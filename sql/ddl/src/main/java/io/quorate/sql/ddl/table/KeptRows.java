@@ -97,9 +97,9 @@ record KeptRows(TableDescriptor before, TableDescriptor after, DdlSession sessio
 
     private boolean changesResult(ColumnDescriptor hidden) {
         ColumnDescriptor old = oldOf(hidden);
-        String sql = hidden.defaultSql();
+        String sql = hidden.expressionSql();
         return sql != null
-                && (!sql.equals(old.defaultSql())
+                && (!sql.equals(old.expressionSql())
                         || changesKind(hidden)
                         || changesOrder(hidden)
                         || !keepsBytes(old.type(), hidden.type(), hidden)

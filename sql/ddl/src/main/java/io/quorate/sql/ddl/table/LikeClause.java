@@ -145,7 +145,7 @@ public final class LikeClause {
             return;
         }
         if (!isIdentity && includes(column.isGenerated() ? "GENERATED" : "DEFAULTS")) {
-            copy = copy.generated(column.generation(), column.defaultSql());
+            copy = copy.generated(column.generation(), column.expressionSql());
         }
         builder.copiedColumn(copy, clause.position());
     }

@@ -51,7 +51,7 @@ final class RetypedExpressions {
         List<CheckDescriptor> checks = after.checks().stream().map(this::fit).toList();
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : after.columns()) {
-            String sql = column.defaultSql();
+            String sql = column.expressionSql();
             if (sql != null && column.isHidden()) {
                 sql = rebind(sql, this::bindKey);
             }

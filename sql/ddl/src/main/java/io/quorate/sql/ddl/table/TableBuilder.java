@@ -282,8 +282,8 @@ public final class TableBuilder {
 
     private ColumnDescriptor overridden(ColumnDescriptor above, ColumnDescriptor own) {
         ColumnDescriptor merged = own.withNotNull(own.notNull() || above.notNull());
-        if (own.defaultSql() == null) {
-            return merged.generated(above.generation(), above.defaultSql());
+        if (own.expressionSql() == null) {
+            return merged.generated(above.generation(), above.expressionSql());
         }
         if (above.isGenerated()) {
             throw new QuorateException(
@@ -327,18 +327,18 @@ public final class TableBuilder {
                         ErrorCode.DATATYPE_MISMATCH,
                         "inherited column \"" + column.name() + "\" has a generation conflict");
             }
-            if (first.defaultSql() != null
-                    && column.defaultSql() != null
-                    && !isSameInParent(first.defaultSql(), column.defaultSql(), parent)) {
+            if (first.expressionSql() != null
+                    && column.expressionSql() != null
+                    && !isSameInParent(first.expressionSql(), column.expressionSql(), parent)) {
                 conflicting.add(column.name());
             }
             columns.set(
                     known,
                     first.withNotNull(first.notNull() || column.notNull())
                             .withDefault(
-                                    first.defaultSql() == null
-                                            ? column.defaultSql()
-                                            : first.defaultSql()));
+                                    first.expressionSql() == null
+                                            ? column.expressionSql()
+                                            : first.expressionSql()));
         }
     }
 

@@ -107,7 +107,9 @@ public final class TypeChanges {
         session.conversion(source, after, using, Author.CALLER);
         for (AlterType action : actions) {
             ColumnDescriptor old = columnOf(before, action);
-            if (old.defaultSql() != null && !old.isGenerated() && old.identity() == Identity.NONE) {
+            if (old.expressionSql() != null
+                    && !old.isGenerated()
+                    && old.identity() == Identity.NONE) {
                 session.definitions().checkDefault(old, columnOf(after, action));
             }
         }
@@ -159,7 +161,7 @@ public final class TypeChanges {
                     .withDetail("Column \"" + column.name() + "\" is a generated column.");
         }
         for (ColumnDescriptor other : table.visibleColumns()) {
-            String sql = other.defaultSql();
+            String sql = other.expressionSql();
             if (other.isGenerated()
                     && sql != null
                     && StoredExpressions.namesColumn(sql, column.name())) {
@@ -257,7 +259,7 @@ public final class TypeChanges {
     private TableDescriptor withIndexedTypes(TableDescriptor before, TableDescriptor table) {
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : table.columns()) {
-            String sql = column.defaultSql();
+            String sql = column.expressionSql();
             if (!column.isHidden() || sql == null) {
                 columns.add(column);
                 continue;

@@ -115,7 +115,7 @@ public final class RowTypeUsers {
                         user.inheritance().keys().stream(),
                         user.columns().stream()
                                 .filter(ColumnDescriptor::isGenerated)
-                                .flatMap(column -> Stream.ofNullable(column.defaultSql())))
+                                .flatMap(column -> Stream.ofNullable(column.expressionSql())))
                 .flatMap(sql -> References.targetsOf(sql).stream())
                 .flatMap(target -> References.parse((Reference.Sql) target).stream())
                 .anyMatch(target ->

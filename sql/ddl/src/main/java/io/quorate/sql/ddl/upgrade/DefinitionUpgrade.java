@@ -61,7 +61,8 @@ public final class DefinitionUpgrade {
                                 hasUnbound(table.checks())
                                         || table.columns().stream()
                                                 .anyMatch(column ->
-                                                        UnboundText.isMarked(column.defaultSql())))
+                                                        UnboundText.isMarked(
+                                                                column.expressionSql())))
                 || schema.types().stream()
                         .anyMatch(type ->
                                 type instanceof DomainType domain
@@ -120,7 +121,7 @@ public final class DefinitionUpgrade {
         String owner = session.described(table);
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : table.columns()) {
-            String sql = column.defaultSql();
+            String sql = column.expressionSql();
             String what =
                     (column.isHidden() ? "an index" : "column " + column.name()) + " of " + owner;
             columns.add(
@@ -266,7 +267,7 @@ public final class DefinitionUpgrade {
             if (changed.stream()
                     .anyMatch(column ->
                             hasConstant(
-                                    Parser.parseExpression(String.valueOf(column.defaultSql())),
+                                    Parser.parseExpression(String.valueOf(column.expressionSql())),
                                     type ->
                                             isTemporal(type)
                                                     || type.kind() == TypeKind.ENUM

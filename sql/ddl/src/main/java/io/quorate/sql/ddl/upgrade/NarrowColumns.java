@@ -57,8 +57,8 @@ final class NarrowColumns {
                 !table.checks().isEmpty()
                         || !table.foreignKeys().isEmpty()
                         || table.visibleColumns().stream()
-                                .anyMatch(
-                                        column -> column.notNull() || column.defaultSql() != null);
+                                .anyMatch(column ->
+                                        column.notNull() || column.expressionSql() != null);
         return table.isPartitioned()
                 || !table.inheritance().parents().isEmpty()
                 || table.hasOriginalKey()

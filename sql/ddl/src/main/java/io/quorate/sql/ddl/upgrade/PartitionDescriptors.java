@@ -186,7 +186,7 @@ final class PartitionDescriptors {
         for (IndexDescriptor index : table.secondary()) {
             PartitionIndex.Own own = owned.get(index.oid());
             int position = table.positionOf(index.predicateId());
-            String predicate = position < 0 ? null : table.columns().get(position).defaultSql();
+            String predicate = position < 0 ? null : table.columns().get(position).expressionSql();
             if (own == null || predicate == null) {
                 indexes.add(index);
                 continue;

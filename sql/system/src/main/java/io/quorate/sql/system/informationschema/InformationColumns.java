@@ -98,11 +98,11 @@ public final class InformationColumns {
                             .set("is_generated", "ALWAYS")
                             .set(
                                     "generation_expression",
-                                    definitions.expression(column.defaultSql(), table, false));
+                                    definitions.expression(column.expressionSql(), table, false));
                 } else if (column.identity() == Identity.NONE) {
                     row.set(
                                     "column_default",
-                                    definitions.expression(column.defaultSql(), table, false))
+                                    definitions.expression(column.expressionSql(), table, false))
                             .setYesNo("is_identity", false);
                 } else {
                     setIdentity(row, schema, table, column);
@@ -190,7 +190,7 @@ public final class InformationColumns {
     private static void generationInputs(Schema schema, RowSet rows) {
         for (TableDescriptor table : schema.tables()) {
             for (ColumnDescriptor column : table.visibleColumns()) {
-                String sql = column.defaultSql();
+                String sql = column.expressionSql();
                 if (!column.isGenerated() || sql == null) {
                     continue;
                 }

@@ -377,7 +377,7 @@ public final class ClassFamily {
                         .set("oid", Oids.columnDefault(table.oid(), column.id()))
                         .set("adrelid", table.oid())
                         .set("adnum", column.id())
-                        .set("adbin", column.defaultSql());
+                        .set("adbin", column.expressionSql());
             }
         }
     }
@@ -394,7 +394,7 @@ public final class ClassFamily {
 
     /// An identity column's next value is no default in PostgreSQL's sense.
     static boolean hasDefault(ColumnDescriptor column) {
-        return column.defaultSql() != null && column.identity() == Identity.NONE;
+        return column.expressionSql() != null && column.identity() == Identity.NONE;
     }
 
     private static String identity(ColumnDescriptor column) {

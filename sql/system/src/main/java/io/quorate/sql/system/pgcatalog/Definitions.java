@@ -103,7 +103,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
     }
 
     private String indexed(ColumnDescriptor column, TableDescriptor table, boolean pretty) {
-        String sql = column.defaultSql();
+        String sql = column.expressionSql();
         return column.isHidden() && sql != null
                 ? Deparser.element(stored().deparse(sql, table), pretty)
                 : Identifiers.quote(column.name());

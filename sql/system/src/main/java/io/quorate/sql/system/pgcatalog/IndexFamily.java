@@ -113,8 +113,8 @@ public final class IndexFamily {
     private static @Nullable String expressions(List<ColumnDescriptor> columns) {
         List<String> texts = new ArrayList<>();
         for (ColumnDescriptor column : columns) {
-            if (column.isHidden() && column.defaultSql() != null) {
-                texts.add(column.defaultSql());
+            if (column.isHidden() && column.expressionSql() != null) {
+                texts.add(column.expressionSql());
             }
         }
         return texts.isEmpty() ? null : String.join(", ", texts);
@@ -123,7 +123,7 @@ public final class IndexFamily {
     /// The condition of a partial index.
     static @Nullable String predicate(TableDescriptor table, IndexDescriptor index) {
         int position = table.positionOf(index.predicateId());
-        return position < 0 ? null : table.columns().get(position).defaultSql();
+        return position < 0 ? null : table.columns().get(position).expressionSql();
     }
 
     /// What an index goes by.
