@@ -31,10 +31,17 @@
     <module>sql/api</module>
     <module>sql/coordination</module>
     <module>sql/catalog</module>
+    <module>sql/changelog</module>
+    <module>sql/index</module>
     <module>sql/binder</module>
     <module>sql/executor</module>
+    <module>sql/backfill</module>
     <module>sql/optimizer</module>
+    <module>sql/placement</module>
     <module>sql/ddl</module>
+    <module>sql/statistics</module>
+    <module>sql/upgrade</module>
+    <module>sql/restore</module>
     <module>sql/plpgsql</module>
     <module>sql/feed</module>
     <module>sql/system</module>
@@ -138,10 +145,17 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-coordination</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-catalog</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-changelog</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-index</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-binder</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-executor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-backfill</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-optimizer</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-placement</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-ddl</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-statistics</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-upgrade</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-restore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-plpgsql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-feed</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-system</artifactId><version>${project.version}</version></dependency>

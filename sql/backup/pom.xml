@@ -21,7 +21,9 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-api</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-coordination</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-catalog</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-placement</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-ddl</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-restore</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-feed</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-engine</artifactId></dependency>
   </dependencies>

@@ -23,10 +23,17 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-api</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-coordination</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-catalog</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-changelog</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-index</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-binder</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-executor</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-backfill</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-optimizer</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-placement</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-ddl</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-statistics</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-upgrade</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-restore</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-plpgsql</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-feed</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-system</artifactId></dependency>

@@ -21,6 +21,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-api</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-coordination</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-catalog</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-changelog</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-binder</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-executor</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-optimizer</artifactId></dependency>

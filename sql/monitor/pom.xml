@@ -18,7 +18,8 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-api</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-catalog</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-executor</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-ddl</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-placement</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-statistics</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-system</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sim</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -16,6 +16,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-types</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-functions</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-catalog</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-index</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-binder</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-executor</artifactId></dependency>
     <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-core</artifactId></dependency>

@@ -24,7 +24,9 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-coordination</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-catalog</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-binder</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-placement</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-ddl</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-statistics</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-feed</artifactId></dependency>
   </dependencies>
 </project>

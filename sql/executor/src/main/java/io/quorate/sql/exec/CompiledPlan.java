@@ -1,12 +1,12 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.cache.CacheMap;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.exec.cache.CacheMap;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.LockRowsOperator;
 import io.quorate.sql.exec.expression.PlanCompiler;

@@ -5,7 +5,7 @@ import io.quorate.common.check.InvariantBroken;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.ddl.region.TableGroups;
+import io.quorate.sql.placement.TableGroups;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.KeyText;
 import io.quorate.sql.row.Keys;

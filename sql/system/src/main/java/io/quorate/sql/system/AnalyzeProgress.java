@@ -5,10 +5,10 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
-import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.internal.job.JobRegistry;
 import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.sql.internal.job.JobStatus;
+import io.quorate.sql.statistics.StatisticsKeeper;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.view.RowSet;
 

@@ -1,5 +1,7 @@
 package io.quorate.sql.ddl.backfill;
 
+import io.quorate.sql.backfill.BuildPlan;
+import io.quorate.sql.backfill.RowMapping;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -8,8 +10,6 @@ import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.schema.BuildSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredCodeSession.Author;
-import io.quorate.sql.exec.backfill.BuildPlan;
-import io.quorate.sql.exec.backfill.RowMapping;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.cast.Casts;

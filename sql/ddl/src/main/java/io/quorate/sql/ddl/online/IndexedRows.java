@@ -2,9 +2,9 @@ package io.quorate.sql.ddl.online;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.backfill.RowMapping;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
-import io.quorate.sql.exec.backfill.RowMapping;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.TableRows;
 import java.util.List;

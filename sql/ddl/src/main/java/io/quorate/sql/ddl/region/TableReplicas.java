@@ -10,7 +10,7 @@ import io.quorate.raftstore.internal.PlacementRule;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.placement.InheritedRules;
+import io.quorate.sql.placement.InheritedRules;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.sql.backfill.Builds;
 import io.quorate.sql.catalog.statistics.UsageTally;
-import io.quorate.sql.exec.backfill.Builds;
+import io.quorate.sql.changelog.CapturedChanges;
 import io.quorate.sql.exec.spill.Workspace;
-import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.internal.job.Jobs;
 
 /// Writes the rows of tables and the entries of indexes in bulk.

@@ -7,7 +7,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TableSelection;
-import io.quorate.sql.exec.nearest.Rebalancer;
+import io.quorate.sql.index.vector.Rebalancer;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.row.VectorKeys;
 import io.quorate.tso.api.Timestamp;

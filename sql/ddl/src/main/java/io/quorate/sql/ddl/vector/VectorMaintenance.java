@@ -9,7 +9,7 @@ import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.SchemaManager;
-import io.quorate.sql.exec.nearest.Rebalancer;
+import io.quorate.sql.index.vector.Rebalancer;
 import io.quorate.sql.row.VectorKeys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;

@@ -1,8 +1,8 @@
 package io.quorate.sql.session.plancache;
 
+import io.quorate.common.cache.CacheMap;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
-import io.quorate.sql.exec.cache.CacheMap;
 import io.quorate.sql.type.value.HeapSize;
 import java.util.List;
 

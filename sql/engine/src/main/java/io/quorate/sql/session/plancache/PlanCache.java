@@ -1,10 +1,10 @@
 package io.quorate.sql.session.plancache;
 
+import io.quorate.common.cache.CacheBudget;
+import io.quorate.common.cache.CacheMap;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.exec.cache.CacheBudget;
-import io.quorate.sql.exec.cache.CacheMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 

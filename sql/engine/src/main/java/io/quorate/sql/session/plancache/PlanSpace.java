@@ -1,5 +1,7 @@
 package io.quorate.sql.session.plancache;
 
+import io.quorate.common.cache.CacheBudget;
+import io.quorate.common.cache.CacheMap;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.bind.scope.OpenLiterals;
@@ -7,8 +9,6 @@ import io.quorate.sql.bind.scope.OpenLiterals.Hole;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.exec.cache.CacheBudget;
-import io.quorate.sql.exec.cache.CacheMap;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

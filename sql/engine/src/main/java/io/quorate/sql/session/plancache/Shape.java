@@ -1,8 +1,8 @@
 package io.quorate.sql.session.plancache;
 
+import io.quorate.common.cache.CacheMap;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.SchemaReads;
-import io.quorate.sql.exec.cache.CacheMap;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.prepared;
 
+import io.quorate.common.cache.CacheBudget;
 import io.quorate.common.check.Check;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
@@ -31,7 +32,6 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.exec.cache.CacheBudget;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.Parser;

@@ -1,8 +1,8 @@
 package io.quorate.sql.session.prepared;
 
+import io.quorate.common.cache.CacheBudget;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.exec.cache.CacheBudget;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;

@@ -1,6 +1,6 @@
 package io.quorate.sql.session.replication;
 
-import io.quorate.sql.feed.log.Entry;
+import io.quorate.sql.changelog.Entry;
 import io.quorate.sql.feed.slot.Slot;
 import io.quorate.sql.session.transaction.UndoLog;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.quorate.sql.session.service;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.function.datetime.DateTimeArithmetic;
 import io.quorate.sql.parse.ast.SystemTime;
+import io.quorate.sql.restore.History;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.Interval;

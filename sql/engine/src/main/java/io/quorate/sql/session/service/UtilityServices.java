@@ -2,17 +2,17 @@ package io.quorate.sql.session.service;
 
 import io.quorate.common.env.Env;
 import io.quorate.region.api.RegionClient;
+import io.quorate.sql.backfill.Builds;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.ddl.DdlStatements;
-import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.ddl.schema.SchemaManager;
-import io.quorate.sql.ddl.statistics.StatisticsKeeper;
-import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.restore.History;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.setting.LogSettings;
+import io.quorate.sql.statistics.StatisticsKeeper;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.tso.api.ClusterMeta;
 

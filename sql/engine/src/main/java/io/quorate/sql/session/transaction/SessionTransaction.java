@@ -2,13 +2,13 @@ package io.quorate.sql.session.transaction;
 
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.sql.api.Client;
+import io.quorate.sql.changelog.CapturedChanges;
+import io.quorate.sql.changelog.ChangeLog;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.constraint.DeferredChecks;
-import io.quorate.sql.feed.log.CapturedChanges;
-import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.internal.login.InternalClient;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;

@@ -1,7 +1,7 @@
 package io.quorate.sql.exec.spill;
 
 import io.quorate.common.memory.HeapBudget;
-import io.quorate.sql.exec.nearest.VectorCache;
+import io.quorate.sql.index.vector.VectorCache;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// The memory that all queries of a node may hold together: one part for rows that can go to disk, one

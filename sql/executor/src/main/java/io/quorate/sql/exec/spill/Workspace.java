@@ -3,7 +3,7 @@ package io.quorate.sql.exec.spill;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryClaim;
-import io.quorate.sql.exec.nearest.VectorCache;
+import io.quorate.sql.index.vector.VectorCache;
 import java.util.ArrayList;
 import java.util.List;
 

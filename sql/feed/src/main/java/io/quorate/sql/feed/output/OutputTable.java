@@ -5,7 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Publication.Action;
 import io.quorate.sql.catalog.Replication;
-import io.quorate.sql.feed.log.Layout;
+import io.quorate.sql.changelog.Layout;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

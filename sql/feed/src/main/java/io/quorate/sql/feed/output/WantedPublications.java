@@ -4,7 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Replication;
-import io.quorate.sql.feed.log.Layout;
+import io.quorate.sql.changelog.Layout;
 import io.quorate.tso.api.Timestamp;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorate.sql.feed.slot;
 
-import io.quorate.sql.feed.log.ChangeLog;
-import io.quorate.sql.feed.log.LogReader;
-import io.quorate.sql.feed.log.Lsn;
+import io.quorate.sql.changelog.ChangeLog;
+import io.quorate.sql.changelog.LogReader;
+import io.quorate.sql.changelog.Lsn;
 
 /// Relates the replication slots to the change log.
 public record SlotPositions(SlotStore slots, ChangeLog log) {

@@ -7,7 +7,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
-import io.quorate.sql.feed.log.Lsn;
+import io.quorate.sql.changelog.Lsn;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;

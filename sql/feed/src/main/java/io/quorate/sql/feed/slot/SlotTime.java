@@ -1,6 +1,6 @@
 package io.quorate.sql.feed.slot;
 
-import io.quorate.sql.feed.log.Lsn;
+import io.quorate.sql.changelog.Lsn;
 import io.quorate.tso.internal.RunningTime;
 
 /// The moment at which the ages of slots are measured. Only the time that the cluster has run

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.quorate.common.codec.VersionRange;
 import io.quorate.region.api.KeyRange;
-import io.quorate.sql.ddl.statistics.TableSample;
-import io.quorate.sql.ddl.statistics.TableSampler;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.statistics.TableSample;
+import io.quorate.sql.statistics.TableSampler;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario.Connection;

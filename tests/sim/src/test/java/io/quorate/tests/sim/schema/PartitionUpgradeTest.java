@@ -8,7 +8,7 @@ import io.quorate.sim.SimDisk;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session;
-import io.quorate.sql.ddl.upgrade.CatalogUpgrade;
+import io.quorate.sql.upgrade.CatalogUpgrade;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.time.Duration;
 import java.util.List;

@@ -1,0 +1,6 @@
+/// Builds indexes and rewrites tables in rounds, by a distributed sort. `docs/internals/builds.md` describes the steps,
+/// and why repeated and late tasks are harmless.
+@NullMarked
+package io.quorate.sql.backfill;
+
+import org.jspecify.annotations.NullMarked;

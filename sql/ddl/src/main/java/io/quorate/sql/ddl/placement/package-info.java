@@ -1,8 +1,0 @@
-/// Finds the placement rule of a table, and places new storage in its zones before it is written.
-///
-/// A *storage* is the keys under one storage number: those of a table, of a separately built
-/// index, or of a database's large objects.
-@NullMarked
-package io.quorate.sql.ddl.placement;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// ANALYZE, on request and in the background.
-@NullMarked
-package io.quorate.sql.ddl.statistics;
-
-import org.jspecify.annotations.NullMarked;

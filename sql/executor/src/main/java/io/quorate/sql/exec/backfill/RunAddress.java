@@ -1,6 +1,0 @@
-package io.quorate.sql.exec.backfill;
-
-import io.quorate.common.env.NodeId;
-
-/// Names a sorted run in the [RunStore] of a node.
-record RunAddress(NodeId node, long id) {}

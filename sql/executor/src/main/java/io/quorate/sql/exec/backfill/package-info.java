@@ -1,6 +1,0 @@
-/// Builds indexes and rewrites tables in rounds, by a distributed sort. `docs/internals/builds.md` describes the steps,
-/// and why repeated and late tasks are harmless.
-@NullMarked
-package io.quorate.sql.exec.backfill;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,26 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.7.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>quorate-sql-upgrade</artifactId>
+  <description>Conversions of the catalogs and tables of earlier releases.</description>
+
+  <dependencies>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-tso</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-parser</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-types</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-api</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-coordination</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-catalog</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-binder</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-executor</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-ddl</artifactId></dependency>
+  </dependencies>
+</project>
