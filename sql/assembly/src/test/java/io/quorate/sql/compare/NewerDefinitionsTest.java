@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.sql.script.SessionScript;
 import io.quorate.sql.script.Statements;
 import io.quorate.testing.DefaultTier;
 import io.quorate.testing.LongTier;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,9 +109,7 @@ class NewerDefinitionsTest {
 
     /// The statements that succeed, with their answers.
     private static List<String> blocksBefore(String remark, String script) throws IOException {
-        return Stream.of(
-                        Files.readString(Path.of("src/test/resources/sessions", script + ".txt"))
-                                .split("\n\n"))
+        return Stream.of(Files.readString(SessionScript.fileOf(script)).split("\n\n"))
                 .takeWhile(block -> !block.startsWith(remark))
                 .filter(block -> !block.startsWith("#") && !block.contains("\nERROR"))
                 .toList();

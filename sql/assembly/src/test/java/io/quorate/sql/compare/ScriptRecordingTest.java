@@ -24,8 +24,7 @@ class ScriptRecordingTest {
     @Test
     void recordsMissingAnswers() throws IOException, InterruptedException {
         for (String name : System.getProperty("quorate.record").split(",")) {
-            Path script = SessionScript.folder().resolve(name + ".txt");
-            assertThat(script).exists();
+            Path script = SessionScript.fileOf(name);
             try (PostgresServer server = serverFor(script);
                     PostgresConnection postgres =
                             connect(server, Files.readAllLines(script).getFirst())) {

@@ -2,13 +2,13 @@ package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sql.script.SessionScript;
 import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -124,7 +124,7 @@ class StatementFuzzTest {
     }
 
     private void fuzz(String script, long seed) throws IOException {
-        String text = Files.readString(Path.of("src/test/resources/sessions", script + ".txt"));
+        String text = Files.readString(SessionScript.fileOf(script));
         try (Answer.Source database = QuorateSource.overNothing()) {
             for (String block : text.strip().split("\n\n+")) { // A mutated recursion may never end.
                 if (block.startsWith("#") || block.toLowerCase(Locale.ROOT).contains("recursive")) {

@@ -10,6 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A script of `sessions/`, which one session runs in an empty database.
@@ -31,22 +34,37 @@ public record SessionScript(Path file, List<String> blocks) {
 
     /// Returns the scripts that `-Dquorate.scripts=a,b` names, or else all.
     public static List<SessionScript> chosen() throws IOException {
-        List<Path> files;
+        List<SessionScript> scripts = new ArrayList<>();
         if (areNamed()) {
-            files =
-                    Stream.of(System.getProperty(NAMES).split(","))
-                            .map(name -> folder().resolve(name + ".txt"))
-                            .toList();
+            for (String name : List.of(System.getProperty(NAMES).split(","))) {
+                scripts.add(read(fileOf(name)));
+            }
         } else {
-            try (Stream<Path> all = Files.list(folder())) {
-                files = all.sorted().toList();
+            for (Path file : files().values()) {
+                scripts.add(read(file));
             }
         }
-        List<SessionScript> scripts = new ArrayList<>();
-        for (Path file : files) {
-            scripts.add(read(file));
-        }
         return scripts;
+    }
+
+    /// Finds a script by its name, in the folder of any subject.
+    public static Path fileOf(String name) throws IOException {
+        Path file = files().get(name);
+        assertThat(file).as("the script %s", name).isNotNull();
+        return file;
+    }
+
+    /// Returns all scripts by name. Throws if two have the same.
+    private static SortedMap<String, Path> files() throws IOException {
+        try (Stream<Path> all = Files.walk(folder())) {
+            return new TreeMap<>(
+                    all.filter(Files::isRegularFile)
+                            .collect(Collectors.toMap(SessionScript::nameOf, file -> file)));
+        }
+    }
+
+    private static String nameOf(Path file) {
+        return String.valueOf(file.getFileName()).replace(".txt", "");
     }
 
     /// Reads a script. Of several blank lines only the last parts blocks: the others are empty rows.
@@ -59,7 +77,7 @@ public record SessionScript(Path file, List<String> blocks) {
     }
 
     /// Finds the folder of the scripts from the repository's root, or from any of its modules.
-    public static Path folder() {
+    private static Path folder() {
         for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
             Path folder = at.resolve("sql/assembly/src/test/resources/sessions");
             if (Files.isDirectory(folder)) {
@@ -70,7 +88,7 @@ public record SessionScript(Path file, List<String> blocks) {
     }
 
     public String name() {
-        return String.valueOf(file.getFileName()).replace(".txt", "");
+        return nameOf(file);
     }
 
     /// Returns the options of the script's database; empty for the defaults.

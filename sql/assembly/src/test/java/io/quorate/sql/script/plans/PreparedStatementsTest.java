@@ -18,7 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Statements that a driver prepares, and what other sessions do to them. `sessions/prepared.txt` has those of
+/// Statements that a driver prepares, and what other sessions do to them. `sessions/plans/prepared.txt` has those of
 /// PREPARE.
 final class PreparedStatementsTest {
     private static final String COUNT = "select count(*) from job where state = $1";
