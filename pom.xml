@@ -171,6 +171,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded-shaded</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sim</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-core</artifactId><version>${calcite.version}</version>

@@ -16,5 +16,6 @@
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sim</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sim</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -17,6 +17,7 @@
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sim</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sim</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raftstore</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tso</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId><scope>test</scope></dependency>
