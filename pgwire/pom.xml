@@ -11,6 +11,11 @@
   <artifactId>quorate-pgwire</artifactId>
   <description>The PostgreSQL protocol.</description>
 
+  <properties>
+    <!-- Loads OpenStores, which stops the nodes of each test. -->
+    <test.options>-Djunit.jupiter.extensions.autodetection.enabled=true</test.options>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-api</artifactId></dependency>

@@ -13,6 +13,8 @@
   <description>Assembles the SQL modules into the engine of a node.</description>
 
   <properties>
+    <!-- Loads OpenStores, which stops the nodes of each test. -->
+    <test.options>-Djunit.jupiter.extensions.autodetection.enabled=true</test.options>
     <test.forks>2</test.forks>
   </properties>
 

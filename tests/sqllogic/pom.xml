@@ -11,6 +11,11 @@
   <artifactId>quorate-tests-sqllogic</artifactId>
   <description>sqllogictest files, SQL scripts and generated statements on a cluster.</description>
 
+  <properties>
+    <!-- Loads OpenStores, which stops the nodes of each test. -->
+    <test.options>-Djunit.jupiter.extensions.autodetection.enabled=true</test.options>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><scope>test</scope></dependency>
