@@ -47,6 +47,8 @@ final class ConnectionUrlTest {
         "postgres://host, jdbc:postgresql://host/quorate?user=quorate",
         "postgresql://bob:x@a:1/d?ssl=true, jdbc:postgresql://a:1/d?user=bob&password=x&ssl=true",
         "postgresql://b%40b:a&b@[::1]:1/my%20db?options=-c+a%3D1, jdbc:postgresql://[::1]:1/my+db?user=b%40b&password=a%26b&options=-c+a%3D1",
+        "postgresql://bob:a?b+c@h/d?options=-c+a, jdbc:postgresql://h/d?user=bob&password=a%3Fb%2Bc&options=-c+a",
+        "postgresql://h:1?user=bob&password=p@ss, jdbc:postgresql://h:1/bob?user=bob&password=p%40ss",
         "jdbc:postgresql://h/d, jdbc:postgresql://h/d",
     })
     void addressesOfBothSpellingsAreUnderstood(String url, String jdbc) {

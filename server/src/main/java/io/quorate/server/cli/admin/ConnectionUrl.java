@@ -58,14 +58,14 @@ public record ConnectionUrl(
         String expected =
                 "--url is no address like postgresql://user@host:port/db or jdbc:postgresql://host:port/db?user=name";
         try {
-            // In a query, the JDBC driver reads + as a space.
-            String[] halves = url.replaceFirst("^jdbc:", "").split("\\?", 2);
-            ConnectionUri uri =
-                    ConnectionUri.parse(
-                            halves[0]
-                                    + (halves.length == 1
-                                            ? ""
-                                            : "?" + halves[1].replace("+", "%20")));
+            // A password may hold a ?, so the query starts at the first one before an option.
+            String[] halves = url.replaceFirst("^jdbc:", "").split("\\?(?=\\w*[=&])", 2);
+            // In a query, the JDBC driver reads + as a space, and @ as itself.
+            String query =
+                    halves.length == 1
+                            ? ""
+                            : "?" + halves[1].replace("+", "%20").replace("@", "%40");
+            ConnectionUri uri = ConnectionUri.parse(halves[0] + query);
             if (uri.hosts().contains("")) {
                 throw new IllegalArgumentException(expected);
             }
