@@ -44,8 +44,10 @@ public final class QuorateSource implements Answer.Source {
 
     @Override
     public Answer ask(String sql) {
-        // Another engine of the node may have changed the schema.
-        CatalogReload.run(engine);
+        if (ownNode == null) {
+            // Another engine of the node may have changed the schema.
+            CatalogReload.run(engine);
+        }
         return session.attend(() -> answer(sql));
     }
 

@@ -32,8 +32,6 @@ class RowCostTest {
 
     @Test
     void aMultiRowInsertBindsEachDefaultAndDomainOnce() {
-        // Row locks would add the region's allocations, which happen on this thread.
-        Statements.run(session, "SET transaction_mode = optimistic");
         Statements.run(
                 session,
                 """
@@ -41,16 +39,21 @@ class RowCostTest {
                 CREATE TABLE t (id int PRIMARY KEY, k amount, c text,
                                 made timestamptz DEFAULT date_trunc('day', now()), tag text DEFAULT upper('a' || 'b'))
                 """);
-        assertThat(
-                        bytesPerRow(rows ->
-                                IntStream.range(0, rows)
-                                        .mapToObj(i -> "(%d, %d, 'row %d')".formatted(i, i, i))
-                                        .collect(
-                                                Collectors.joining(
-                                                        ",",
-                                                        "BEGIN; INSERT INTO t (id, k, c) VALUES ",
-                                                        "; ROLLBACK"))))
-                .isLessThan(10_000);
+        IntFunction<String> insert =
+                rows ->
+                        IntStream.range(0, rows)
+                                .mapToObj(i -> "(%d, %d, 'row %d')".formatted(i, i, i))
+                                .collect(
+                                        Collectors.joining(
+                                                ",",
+                                                "BEGIN; INSERT INTO t (id, k, c) VALUES ",
+                                                "; ROLLBACK"));
+        Statements.run(session, "SET transaction_mode = optimistic");
+        long withoutLocks = bytesPerRow(insert);
+        assertThat(withoutLocks).isLessThan(10_000);
+        // The region takes the row locks on this thread.
+        Statements.run(session, "SET transaction_mode = pessimistic");
+        assertThat(bytesPerRow(insert) - withoutLocks).as("for a row's lock").isLessThan(2_000);
     }
 
     @Test
