@@ -20,9 +20,9 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The SHA-256 of what a replica holds. Replicas delete garbage at their own pace, so it covers only what
-/// [io.quorate.region.mvcc.GarbageScan] keeps: the locks, the records after `collected`, the last value before them, and
-/// the long values of all these.
+/// The SHA-256 of what a replica holds. Replicas delete garbage at their own pace, so it covers
+/// only what garbage collection keeps: the locks, the records after `collected`, the last value
+/// before them, and the long values of all these.
 final class ReplicaChecksum {
     private static final int RECORDS_PER_STEP = 2_048;
 
