@@ -70,6 +70,13 @@ sealed interface PropertyAction extends TableAction {
             privileges.requireOwner(ObjectKind.TABLE, syntax.table());
         }
 
+        /// The lock does not wait for a plain table's writers, so its block would fail them.
+        @Override
+        public boolean prepare(TableDescriptor table) {
+            Parentage.requirePartitioned(table);
+            return true;
+        }
+
         @Override
         public void apply(TableDescriptor table) {
             new Parentage(run.session).attach(table, syntax);

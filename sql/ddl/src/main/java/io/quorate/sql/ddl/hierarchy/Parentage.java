@@ -109,9 +109,8 @@ public final class Parentage {
                                 InheritedParts.checkNamed(check.name(), table) != null));
     }
 
-    /// The caller has locked the parent.
+    /// The caller has locked the parent, which is partitioned.
     public void attach(TableDescriptor found, AlterAction.AttachPartition attach) {
-        requirePartitioned(found);
         if (Relations.find(attach.table(), session) instanceof TableDescriptor view
                 && view.query() != null) {
             throw ParentRules.notOfMaterializedView("ATTACH PARTITION", view);
@@ -367,7 +366,7 @@ public final class Parentage {
         new TriggerClones(session).detach(changes.current(table));
     }
 
-    private static void requirePartitioned(TableDescriptor table) {
+    public static void requirePartitioned(TableDescriptor table) {
         if (!table.isPartitioned()) {
             throw new QuorateException(
                     ErrorCode.INVALID_OBJECT_DEFINITION,

@@ -60,6 +60,20 @@ final class PartitionWritersTest {
     }
 
     @Test
+    void aRefusedAttachFailsNoWriterOfTheNamedTable() {
+        admin.run("CREATE TABLE plain (id int); CREATE TABLE other (id int)");
+        writer.run("BEGIN; INSERT INTO plain VALUES (1); INSERT INTO event VALUES (1, 1)");
+        admin.run("BEGIN; SAVEPOINT attempt");
+        assertThat(admin.query("ALTER TABLE event ATTACH PARTITION other FOR VALUES IN (3)"))
+                .isEqualTo("ERROR 42804");
+        admin.run("ROLLBACK TO attempt");
+        assertThat(admin.query("ALTER TABLE plain ATTACH PARTITION other DEFAULT"))
+                .isEqualTo("ERROR 42P17");
+        scenario.world.runFor(Duration.ofSeconds(1));
+        assertThat(writer.query("COMMIT")).isEmpty();
+    }
+
+    @Test
     void copyFiresEachTriggerOnceWhenAPartitionChangesUnderIt() {
         admin.run(
                 "CREATE SEQUENCE firing; CREATE TABLE fired (n int, what text); "
