@@ -30,6 +30,10 @@ import org.junit.jupiter.api.Test;
 /// A query sees every row, also those committed later, whose writer its `pg_current_snapshot()` counts as ended.
 @Scaled
 class OutboxSimTest {
+    /// Takes a snapshot and keeps no table lock, whose loss would fail a transaction that is cut off.
+    private static final String READ_AND_UNLOCK =
+            "SAVEPOINT s; TABLE outbox; ROLLBACK TO s; RELEASE s";
+
     private static final String CREATE =
             "CREATE TABLE outbox (n int PRIMARY KEY, writer int8 DEFAULT txid_current()); CREATE INDEX ON outbox (writer); ALTER TABLE outbox SPLIT AT (0)";
     private static final String POLL =
@@ -176,9 +180,9 @@ class OutboxSimTest {
             Session withoutId = database.connect(node);
             Session withSnapshot = database.connect(node);
             reader.run(CREATE);
-            withSnapshot.run("BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE outbox");
+            withSnapshot.run("BEGIN ISOLATION LEVEL REPEATABLE READ; " + READ_AND_UNLOCK);
             withId.run("BEGIN; SELECT txid_current()");
-            withoutId.run("BEGIN; TABLE outbox");
+            withoutId.run("BEGIN; " + READ_AND_UNLOCK);
             database.isolate(node);
             assertThat(reader.ask(POLL)).isEqualTo("ERROR 40001");
             long xmin = Poll.of(reader.ask(POLL)).xmin();
@@ -205,7 +209,7 @@ class OutboxSimTest {
             Session writer = database.connect(database.host());
             Session reader = database.connect(node);
             writer.run(CREATE);
-            reader.run("BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE outbox");
+            reader.run("BEGIN ISOLATION LEVEL REPEATABLE READ; " + READ_AND_UNLOCK);
             database.isolate(node);
             writer.run("BEGIN; LOCK outbox; INSERT INTO outbox VALUES (1); COMMIT");
             database.world.network().heal();
