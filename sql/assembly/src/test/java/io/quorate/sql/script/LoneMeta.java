@@ -2,6 +2,7 @@ package io.quorate.sql.script;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.NodeHealth;
@@ -23,6 +24,12 @@ import java.util.stream.IntStream;
 abstract class LoneMeta extends LoneOracle implements ClusterMeta, ClusterNodes, LockAuthority {
     private final AtomicLong nextId = new AtomicLong(16384);
     private volatile int silentNodes;
+    private volatile String zone = "";
+
+    /// Puts all nodes into a zone.
+    public void setZone(String name) {
+        zone = name;
+    }
 
     /// From now on the cluster has this many other members, which never answer.
     void setSilentNodes(int count) {
@@ -96,7 +103,7 @@ abstract class LoneMeta extends LoneOracle implements ClusterMeta, ClusterNodes,
 
     @Override
     public ClusterMap map() {
-        return ClusterMap.ofIds(nodes());
+        return ClusterMap.of(nodes().stream().map(id -> NodeRecord.of(id, "", zone)).toList());
     }
 
     @Override

@@ -51,6 +51,7 @@ final class PlacementUpdatesTest {
 
     @Test
     void placementFollowsEachChange() {
+        node.setZone("eu");
         PlacementCache cache = new PlacementCache();
         TableGroups groups = new TableGroups(follower::follow);
         try (Session session =
