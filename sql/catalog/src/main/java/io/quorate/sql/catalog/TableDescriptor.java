@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// @param statistics what the planner knows of the rows; null if nothing
 /// @param replicas how many its rows are to have; 0 for the cluster's default
 /// @param disabledForeignKeys the oids of the keys, from or to this table, that neither check nor act on changes of its rows
-/// @param rowsChangedIn the last version that outdates the reads of older nodes; 0 for none. See `ClusterFeature.READER_LOCKS`
+/// @param rowsChangedIn the last version that was made under the ALTER lock, and so may have changed rows; 0 for none
 /// @param modifiersChecked whether the upgrade need not look for columns that an earlier release made too narrow
 /// @param isReference whether every node keeps a copy of it
 /// @param notNulls one for each NOT NULL column if its database names those constraints; otherwise empty
@@ -571,7 +571,7 @@ public record TableDescriptor(
         return sameVersion().set(TableDescriptor::compatibleSince).to(version).build();
     }
 
-    /// The same version, noting that its transaction also changed rows.
+    /// The same version, noting that its transaction may also have changed rows.
     public TableDescriptor withChangedRows() {
         return sameVersion().set(TableDescriptor::rowsChangedIn).to(version).build();
     }

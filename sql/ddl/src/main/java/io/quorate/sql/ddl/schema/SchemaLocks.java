@@ -5,7 +5,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.common.internal.PersistentTreeMap.Change;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.Hierarchy;
@@ -440,18 +439,15 @@ public final class SchemaLocks {
         }
     }
 
-    /// Sets [TableDescriptor#rowsChangedIn] of the tables that the transaction has altered. Before
-    /// [ClusterFeature#READER_LOCKS], an older node's transaction may have read such a table without
-    /// a lock that lasts. The field makes its first write fail.
+    /// Sets [TableDescriptor#rowsChangedIn] of the tables that the transaction has altered. Another
+    /// transaction may have read such a table without ACCESS SHARE. The field makes its write fail.
     void outdatePassedReads() {
-        if (!ClusterFeature.READER_LOCKS.isActive(manager.env())) {
-            locks.forEachTableLock((oid, mode) -> {
-                TableDescriptor table = overlay.working().table(oid);
-                if (mode == TableLockMode.ALTER && table != null && overlay.hasTable(oid)) {
-                    overlay.put(table.withChangedRows());
-                }
-            });
-        }
+        locks.forEachTableLock((oid, mode) -> {
+            TableDescriptor table = overlay.working().table(oid);
+            if (mode == TableLockMode.ALTER && table != null && overlay.hasTable(oid)) {
+                overlay.put(table.withChangedRows());
+            }
+        });
     }
 
     // Giving up.

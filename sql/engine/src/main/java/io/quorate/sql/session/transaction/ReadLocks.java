@@ -232,7 +232,7 @@ public final class ReadLocks {
             return now.version() == then.version()
                     || then.query() != null
                     || (keepsRows(then, now)
-                            && (read.isLocked() || now.acceptsWritesOf(then.version())));
+                            && (read.isLocked() || now.rowsChangedIn() == then.rowsChangedIn()));
         }
         return seen instanceof ViewDescriptor then
                 && newest instanceof ViewDescriptor now
