@@ -16,14 +16,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's part in a [BackupSchedule]. The job scheduler gives each turn to one node. That node also keeps a lease in the
-/// [ScheduleState], which is all that nodes of 0.3.0 heed. Both only avoid double work: the storage stays consistent if two
-/// backups run at once.
+/// A node's part in a [BackupSchedule]. The job scheduler gives each turn to one node, which names
+/// its run in the [ScheduleState] and stops once another run is named there. That only avoids
+/// double work: the storage stays consistent if two backups run at once.
 public final class BackupScheduler implements JobSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
 
     private static final long POLL_MILLIS_MAX = 10_000;
-    private static final long LEASE_MILLIS = 60_000;
     private static final long RETRY_MILLIS_MAX = 300_000;
     private static final long STOP_NANOS = 5_000_000_000L;
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -93,9 +92,7 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
     private void takeTurn() {
         long id = env.random().nextLong() | 1;
         ScheduleState claimed =
-                update((state, now) ->
-                                isDue(state, now) ? state.busy(id, now + LEASE_MILLIS) : state)
-                        .state();
+                update((state, now) -> isDue(state, now) ? state.busy(id, 0) : state).state();
         if (claimed.runner() != id) {
             return;
         }
@@ -135,11 +132,8 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
     /// @param succeeded null while the run goes on
     private ScheduleState reported(
             ScheduleState state, ScheduledRun run, @Nullable Boolean succeeded, long nowMillis) {
-        if (state.runner() != run.id()) {
+        if (state.runner() != run.id() || succeeded == null) {
             return state;
-        }
-        if (succeeded == null) {
-            return state.busy(run.id(), nowMillis + LEASE_MILLIS);
         }
         long period = schedule.every().toMillis();
         long retryAtMillis =

@@ -12,8 +12,8 @@ import java.time.Duration;
 ///
 /// @param createdMillis when a node first ran the schedule
 /// @param last its newest good backup; has the id 0 before the first
-/// @param runner identifies the run that holds the lease; 0 if none does
-/// @param busyUntilMillis no run begins before it: the end of the lease, or of the pause after a failure
+/// @param runner identifies the run that has the turn; 0 if none has
+/// @param busyUntilMillis the end of the pause after a failure; ignored while a run has the turn
 record ScheduleState(long createdMillis, Taken last, @Fixed long runner, long busyUntilMillis) {
     static final RecordTable<ScheduleState> TABLE =
             new RecordTable<>(ByteSlice.utf8("bs"), Codecs.versioned(1, ScheduleState.class));

@@ -192,7 +192,7 @@ final class ScheduleSimTest {
         }
     }
 
-    /// Just after a backup, when no node holds the lease.
+    /// Just after a backup, when no node has the turn.
     private void stop(BackupCluster cluster) {
         long before = cluster.counted(FINISHED);
         await(cluster, () -> cluster.counted(FINISHED) > before);
