@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -136,12 +137,14 @@ public final class CatalogUpgrade {
     }
 
     /// Whether one of the objects that have changed since an earlier version has an old form.
+    /// A known table that lacks its mark waits for the next start: its scan would hold up logins.
     private static boolean hasOldForms(SchemaObjects objects, SchemaObjects earlier) {
         return objects.tables().changesSince(earlier.tables()).stream()
                         .anyMatch(change ->
                                 change.after() instanceof TableDescriptor table
                                         && (SharedPartitions.areIn(table)
-                                                || TableChecks.isUnmarked(table)))
+                                                || (change.before() == null
+                                                        && TableChecks.isUnmarked(table))))
                 || objects.routines().changesSince(earlier.routines()).stream()
                         .anyMatch(change ->
                                 change.after() instanceof RoutineDescriptor routine
@@ -216,10 +219,18 @@ public final class CatalogUpgrade {
                         "partitions of table \"%s.%s\" (%d of %d)"
                                 .formatted(table.schema(), table.name(), i + 1, tables.size());
                 status = step;
+                // Another node may be first.
+                AtomicBoolean isCopiedHere = new AtomicBoolean();
                 commit(session ->
-                        PartitionUpgrade.run(
-                                table.oid(), session, phase -> status = step + ", " + phase));
-                Events.info(env, "upgrade", inDatabase("the " + step + " have their own storage"));
+                        isCopiedHere.set(
+                                PartitionUpgrade.run(
+                                        table.oid(),
+                                        session,
+                                        phase -> status = step + ", " + phase)));
+                if (isCopiedHere.get()) {
+                    Events.info(
+                            env, "upgrade", inDatabase("the " + step + " have their own storage"));
+                }
             }
         }
 
@@ -244,8 +255,7 @@ public final class CatalogUpgrade {
                 }
             }
             if (!done.isEmpty()) {
-                status = "marking tables";
-                untilDone(() -> mark(done));
+                tryStep("marking tables", () -> untilDone(() -> mark(done)));
             }
         }
 
@@ -258,11 +268,15 @@ public final class CatalogUpgrade {
                                     .forEach(table -> change.put(TableChecks.marked(table)))));
         }
 
-        /// Commits a step without which the database works too, and returns whether it succeeded.
         private boolean tryToCommit(String step, Consumer<DdlSession> change) {
+            return tryStep(step, () -> commit(change));
+        }
+
+        /// Runs a step without which the database works too, and returns whether it succeeded.
+        private boolean tryStep(String step, Runnable work) {
             status = step;
             try {
-                commit(change);
+                work.run();
                 return true;
             } catch (QuorateException error) {
                 report(error);

@@ -39,6 +39,12 @@ final class NarrowColumns {
 
     private NarrowColumns() {}
 
+    /// Whether a table needs the mark of this check. One without candidates does too, or ALTER TABLE
+    /// could give it some. With an original key, the mark has [another meaning][TableDescriptor#builtInsOf].
+    static boolean isUnmarked(TableDescriptor table) {
+        return !table.modifiersChecked() && !table.hasOriginalKey();
+    }
+
     /// Returns the columns that may be too narrow, judging by the descriptor alone.
     static List<ColumnDescriptor> candidates(TableDescriptor table) {
         if (table.modifiersChecked() || isDeclared(table)) {

@@ -73,11 +73,12 @@ final class PartitionUpgrade {
     /// functions its keys and indexes may call.
     ///
     /// @param progress is given a description of each phase
-    static void run(long oid, DdlSession session, Consumer<String> progress) {
+    /// @return whether it was such a table
+    static boolean run(long oid, DdlSession session, Consumer<String> progress) {
         SchemaTransaction changes = session.changes();
         TableDescriptor found = changes.known().table(oid);
         if (found == null || !SharedPartitions.areIn(found)) {
-            return;
+            return false;
         }
         progress.accept("waiting for a lock on the table");
         // Writers lock a view before its table.
@@ -85,7 +86,7 @@ final class PartitionUpgrade {
                 .forEach(view -> changes.lock(DdlLock.MAY_ALTER, view));
         changes.lock(DdlLock.ALTER, found);
         TableDescriptor old = changes.current(found);
-        session.jobs()
+        return session.jobs()
                 .run(
                         jobOf("partitions", old, session),
                         job -> {

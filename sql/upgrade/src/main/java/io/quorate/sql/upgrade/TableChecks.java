@@ -9,7 +9,7 @@ final class TableChecks {
     private TableChecks() {}
 
     static boolean isUnmarked(TableDescriptor table) {
-        return !NarrowColumns.candidates(table).isEmpty() || EarlierRebuilds.isUnmarked(table);
+        return NarrowColumns.isUnmarked(table) || EarlierRebuilds.isUnmarked(table);
     }
 
     /// Whether [#run] has anything to examine. Otherwise the table needs only its mark.
@@ -31,6 +31,6 @@ final class TableChecks {
 
     static TableDescriptor marked(TableDescriptor table) {
         return EarlierRebuilds.marked(
-                NarrowColumns.candidates(table).isEmpty() ? table : table.withModifiersChecked());
+                NarrowColumns.isUnmarked(table) ? table.withModifiersChecked() : table);
     }
 }

@@ -97,6 +97,21 @@ final class NarrowColumnsTest {
         assertThat(scenario.connect(1).query(SCANNED + " HAVING count(*) > 0")).isEmpty();
     }
 
+    /// A login would wait for the scan.
+    @Test
+    void aLaterChangeOfAnOldTableStartsNoScan() {
+        oldRelease(
+                "CREATE TABLE plain (id int); CREATE TABLE keyed (id int PRIMARY KEY, a varchar(2))");
+        scenario.upgrade();
+        Connection client = scenario.connect(2);
+
+        client.run("ALTER TABLE keyed DROP CONSTRAINT keyed_pkey; ALTER TABLE plain ADD a char(2)");
+        assertThat(scenario.connect(2).query(SCANNED)).doesNotContain("keyed", "plain");
+
+        scenario.upgrade();
+        assertThat(scenario.connect(2).query(SCANNED)).doesNotContain("plain");
+    }
+
     @Test
     void anIndexExpressionNeitherRefusesNorRoundsValues() {
         Connection client =

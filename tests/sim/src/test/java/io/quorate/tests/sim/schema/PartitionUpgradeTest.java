@@ -83,6 +83,10 @@ final class PartitionUpgradeTest {
         for (int node : List.of(2, 3)) {
             assertThat(scenario.connect(node).query("SELECT sum(id) FROM p_1")).isEqualTo("21");
         }
+        assertThat(
+                        writer.query(
+                                "SELECT count(*) FROM quorate_internal.events WHERE kind = 'upgrade'"))
+                .isEqualTo("1");
     }
 
     @Test
