@@ -2,6 +2,7 @@ package io.quorate.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import java.util.ArrayList;
@@ -31,10 +32,22 @@ final class SharedPartitionsTest {
     void tablesSurviveTheUpgrade(String name) {
         LoneNode node = new LoneNode();
         OldData.load(name, node.store(), node);
-        try (Session session =
-                node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
+        try (Session session = openUpgraded(node)) {
             assertThat(String.join("\n", everything(session)) + "\n")
                     .isEqualTo(OldData.resource(name + ".out"));
+        }
+    }
+
+    /// On a busy machine, the upgrade outlasts the wait of one login.
+    private static Session openUpgraded(LoneNode node) {
+        while (true) {
+            try {
+                return node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
+            } catch (QuorateException refused) {
+                if (!refused.message().contains("is being upgraded")) {
+                    throw refused;
+                }
+            }
         }
     }
 

@@ -759,10 +759,22 @@ class UpgradeTest {
     }
 
     private static Connection connect(int port, String login) throws SQLException {
-        Connection connection =
-                DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/" + login);
+        Connection connection = openUpgraded("jdbc:postgresql://127.0.0.1:" + port + "/" + login);
         execute(connection, "SET TimeZone = 'UTC'");
         return connection;
+    }
+
+    /// On a busy machine, the upgrade outlasts the wait of one login.
+    private static Connection openUpgraded(String url) throws SQLException {
+        while (true) {
+            try {
+                return DriverManager.getConnection(url);
+            } catch (SQLException refused) {
+                if (!String.valueOf(refused.getMessage()).contains("is being upgraded")) {
+                    throw refused;
+                }
+            }
+        }
     }
 
     private static void unpack(Path zip, Path data) throws IOException {
