@@ -49,7 +49,7 @@ final class CommandErrorsTest {
         assertThat(error(node + "1=127.0.0.1:70000")).contains("0 to 65535");
         assertThat(error("start --data DIR --pg-port 70000")).contains("--pg-port is 0 to 65535");
         assertThat(error("slt --url nonsense DIR")).contains("no address like postgresql://");
-        assertThat(error("slt --url postgresql://127.0.0.1:0/none DIR/none.test"))
+        assertThat(error("slt --url postgresql://127.0.0.1:1/none DIR/none.test"))
                 .contains("none.test: no such file");
         assertThat(directory).isEmptyDirectory();
     }

@@ -70,7 +70,9 @@ class LateSnapshotTest {
                 "ALTER TABLE item RENAME TO old; CREATE TABLE item (LIKE old)"
             })
     void aSchemaChangeHidesNoWriteSkew(String change) {
-        a.run("BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT id FROM item WHERE cart = 5");
+        // The rollback releases the table lock, for which the change would wait. The read counts.
+        a.run("BEGIN ISOLATION LEVEL SERIALIZABLE; SAVEPOINT s");
+        a.run("SELECT id FROM item WHERE cart = 5; ROLLBACK TO s");
         c.run(change);
         b.run("BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT * FROM total");
         b.run("INSERT INTO item VALUES (1000, 5, 1); COMMIT");
