@@ -234,7 +234,8 @@ class HandOverTest {
     private static boolean increments(Transaction transaction) {
         try {
             transaction.beginStatement();
-            transaction.statement().put(ROW, key("" + (readAndLock(transaction) + 1)));
+            int next = readAndLock(transaction) + 1;
+            transaction.statement().put(ROW, key("" + next));
             transaction.commit(Timestamp.MAX);
             return true;
         } catch (QuorateException error) {
