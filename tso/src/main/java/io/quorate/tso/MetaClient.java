@@ -19,7 +19,6 @@ import java.util.Map;
 
 /// The cluster's metadata as one node sees it.
 final class MetaClient implements ClusterMeta {
-    private final Env env;
     private final NodeId node;
     private final NodeDirectory directory;
     private final ClusterNodes membership;
@@ -34,7 +33,6 @@ final class MetaClient implements ClusterMeta {
             OracleChannel channel,
             LockAuthority lockAuthority,
             PeerClocks clocks) {
-        this.env = env;
         this.clocks = clocks;
         this.node = env.node();
         this.directory = directory;

@@ -124,14 +124,17 @@ final class Comments {
     private static long relationOid(ObjectKind kind, QualifiedName name, DdlSession session) {
         ObjectKind actual;
         long oid;
-        if (Relations.find(name, session) instanceof Relation relation) {
+        Relation relation = Relations.find(name, session);
+        SequenceDescriptor sequence = Relations.findSequence(name, session);
+        Relations.NamedIndex found = Relations.findIndex(name, session);
+        if (relation != null) {
             refuseSystem(relation);
             actual = Relations.kindOf(relation);
             oid = relation.oid();
-        } else if (Relations.findSequence(name, session) instanceof SequenceDescriptor sequence) {
+        } else if (sequence != null) {
             actual = ObjectKind.SEQUENCE;
             oid = sequence.oid();
-        } else if (Relations.findIndex(name, session) instanceof Relations.NamedIndex found) {
+        } else if (found != null) {
             actual = ObjectKind.INDEX;
             oid = found.index().oid();
         } else {

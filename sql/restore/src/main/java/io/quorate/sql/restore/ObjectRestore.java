@@ -350,7 +350,8 @@ public final class ObjectRestore {
                             : names.choose(schema, old.name(), root.table().name(), root.newName());
             TableDescriptor table =
                     old.renumbered(numbers).change().schema(schema).name(name).build();
-            if (table.partitioning() instanceof Partitioning parts) {
+            Partitioning parts = table.partitioning();
+            if (parts != null) {
                 table =
                         table.change()
                                 .partitioning(parts.mapPartitions(part -> named(part, root)))

@@ -5,9 +5,9 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -139,16 +139,18 @@ public final class CatalogUpgrade {
     /// Whether one of the objects that have changed since an earlier version has an old form.
     /// A known table that lacks its mark waits for the next start: its scan would hold up logins.
     private static boolean hasOldForms(SchemaObjects objects, SchemaObjects earlier) {
-        return objects.tables().changesSince(earlier.tables()).stream()
-                        .anyMatch(change ->
-                                change.after() instanceof TableDescriptor table
-                                        && (SharedPartitions.areIn(table)
-                                                || (change.before() == null
-                                                        && TableChecks.isUnmarked(table))))
-                || objects.routines().changesSince(earlier.routines()).stream()
-                        .anyMatch(change ->
-                                change.after() instanceof RoutineDescriptor routine
-                                        && TextBodies.isIn(routine));
+        for (Change<Long, TableDescriptor> change :
+                objects.tables().changesSince(earlier.tables())) {
+            TableDescriptor table = change.after();
+            if (table != null
+                    && (SharedPartitions.areIn(table)
+                            || (change.before() == null && TableChecks.isUnmarked(table)))) {
+                return true;
+            }
+        }
+        return objects.routines().changesSince(earlier.routines()).stream()
+                .flatMap(change -> Stream.ofNullable(change.after()))
+                .anyMatch(TextBodies::isIn);
     }
 
     /// One run of all steps in a database.

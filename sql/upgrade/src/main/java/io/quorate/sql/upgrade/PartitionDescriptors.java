@@ -106,7 +106,8 @@ final class PartitionDescriptors {
         for (Partition part : parts.partitions()) {
             Level level = levelOf(part, parent);
             partitions.add(tableOf(level, part, parent.table().oid()));
-            if (part.parts() instanceof Partitioning below) {
+            Partitioning below = part.parts();
+            if (below != null) {
                 addPartitions(below, level);
             }
         }

@@ -197,10 +197,8 @@ final class PartitionUpgrade {
         StringBuilder branches = new StringBuilder();
         String otherwise = "0";
         for (Partition part : parts.partitions()) {
-            String oid =
-                    part.parts() instanceof Partitioning below
-                            ? partitionOf(below)
-                            : String.valueOf(part.oid());
+            Partitioning below = part.parts();
+            String oid = below != null ? partitionOf(below) : String.valueOf(part.oid());
             if (part.bound() instanceof Partitioning.Bound.Default) {
                 otherwise = oid;
             } else {

@@ -28,7 +28,8 @@ public final class SharedPartitions {
     /// @param now the present objects, so that only the tables that differ are examined
     public static void requireNoneIn(SchemaObjects past, SchemaObjects now) {
         for (Change<Long, TableDescriptor> change : past.tables().changesSince(now.tables())) {
-            if (change.after() instanceof TableDescriptor table && areIn(table)) {
+            TableDescriptor table = change.after();
+            if (table != null && areIn(table)) {
                 throw refusal(
                                 "cannot read the database as it was before the upgrade of table \"%s\""
                                         .formatted(table.name()))

@@ -80,7 +80,6 @@ public final class Cluster {
 
     private static final long MEMO_BYTES = 50_000;
     private static final long ROW_CACHE_BYTES = 2 << 20;
-    private static final int GARBAGE_MIN = 20;
 
     private final Switches switches;
     private final SimWorld world;

@@ -48,11 +48,12 @@ sealed interface ConstraintAction extends TableAction {
         /// Dropping a NOT NULL constraint is DROP NOT NULL.
         @Override
         public boolean execute() {
-            if (run.relation() instanceof TableDescriptor table
-                    && table.notNullNamed(syntax.name().text())
-                            instanceof NotNullDescriptor notNull) {
-                Name column = new Name(table.columnOf(notNull).name(), 0);
-                return ActionBinder.bind(new AlterAction.DropNotNull(column, 0), run).execute();
+            if (run.relation() instanceof TableDescriptor table) {
+                NotNullDescriptor notNull = table.notNullNamed(syntax.name().text());
+                if (notNull != null) {
+                    Name column = new Name(table.columnOf(notNull).name(), 0);
+                    return ActionBinder.bind(new AlterAction.DropNotNull(column, 0), run).execute();
+                }
             }
             return run.onTable(this);
         }
@@ -234,7 +235,8 @@ sealed interface ConstraintAction extends TableAction {
         public List<TableWork> change(TableDescriptor table) {
             String name = syntax.name().text();
             // A child's NOT NULL may have a name of its own.
-            if (run.table().notNullNamed(name) instanceof NotNullDescriptor notNull) {
+            NotNullDescriptor notNull = run.table().notNullNamed(name);
+            if (notNull != null) {
                 ColumnDescriptor column =
                         ColumnChanges.columnOf(table, run.table().columnOf(notNull).name());
                 TableDescriptor valid = table.withColumn(column.withNotNull(true));

@@ -38,26 +38,29 @@ sealed interface RelationAction extends BoundAction {
         public boolean execute() {
             QualifiedName name = run.statement.name();
             String to = syntax.name().text();
-            if (run.relation() instanceof TableDescriptor found) {
+            Relation relation = run.relation();
+            Relations.NamedIndex index =
+                    relation == null ? Relations.findIndex(name, run.session) : null;
+            SequenceDescriptor sequence =
+                    relation == null ? Relations.findSequence(name, run.session) : null;
+            if (relation instanceof TableDescriptor found) {
                 requireKind(Relations.kindOf(found), run);
                 TableDescriptor table = run.changes.takeOver(found);
                 requireFree(table.schema());
                 run.changes.put(table.withName(to));
-            } else if (run.relation() instanceof ViewDescriptor view) {
+            } else if (relation instanceof ViewDescriptor view) {
                 requireKind(ObjectKind.VIEW, run);
                 requireFree(view.schema());
                 run.changes.put(view.withName(view.schema(), to));
-            } else if (Relations.findIndex(name, run.session)
-                    instanceof Relations.NamedIndex found) {
+            } else if (index != null) {
                 requireKind(ObjectKind.INDEX, run);
-                requireFree(found.table().schema());
-                TableDescriptor table = run.changes.takeOver(found.table());
-                if (found.index().constraint() != null) {
+                requireFree(index.table().schema());
+                TableDescriptor table = run.changes.takeOver(index.table());
+                if (index.index().constraint() != null) {
                     ConstraintChanges.refuseTaken(table, to);
                 }
                 run.changes.put(ConstraintChanges.renamedIndex(table, name.last(), to));
-            } else if (Relations.findSequence(name, run.session)
-                    instanceof SequenceDescriptor sequence) {
+            } else if (sequence != null) {
                 requireKind(ObjectKind.SEQUENCE, run);
                 requireFree(sequence.schema());
                 run.changes.put(sequence.withName(to));
@@ -85,7 +88,8 @@ sealed interface RelationAction extends BoundAction {
 
         @Override
         public boolean execute() {
-            if (run.relation() instanceof Relation relation) {
+            Relation relation = run.relation();
+            if (relation != null) {
                 requireKind(Relations.kindOf(relation), run);
                 move(relation);
                 return true;

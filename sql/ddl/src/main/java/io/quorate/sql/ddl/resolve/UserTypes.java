@@ -240,7 +240,6 @@ public final class UserTypes {
                 "type \"" + String.join(".", name.parts()) + "\" does not exist");
     }
 
-    /// @param schemaName where the domain goes
     public static void createDomain(
             ObjectStatement.CreateDomain statement, CatalogSession session) {
         String schemaName = ObjectNames.creationSchema(statement.name(), session);

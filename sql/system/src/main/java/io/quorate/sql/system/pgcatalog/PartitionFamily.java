@@ -72,10 +72,12 @@ public final class PartitionFamily {
             return null;
         }
         List<String> conditions = new ArrayList<>();
-        for (TableDescriptor each = table;
-                each.inheritance().bound() instanceof Bound bound;
-                each = parentOf(each, schema)) {
-            conditions.addFirst(condition(definitions, parentOf(each, schema), bound, table));
+        TableDescriptor each = table;
+        for (Bound bound = each.inheritance().bound();
+                bound != null;
+                bound = each.inheritance().bound()) {
+            each = parentOf(each, schema);
+            conditions.addFirst(condition(definitions, each, bound, table));
         }
         conditions.removeIf(String::isEmpty);
         return conditions.isEmpty()
@@ -148,7 +150,8 @@ public final class PartitionFamily {
     /// As PARTITION BY has it: `RANGE (a, lower(b))`; null for what is not partitioned.
     public static @Nullable String keys(Definitions definitions, long oid) {
         TableDescriptor table = definitions.names().schema().table(oid);
-        return table == null || !(table.inheritance().key() instanceof Inheritance.Key key)
+        Inheritance.Key key = table == null ? null : table.inheritance().key();
+        return table == null || key == null
                 ? null
                 : key.keys().stream()
                         .map(sql ->
@@ -242,7 +245,8 @@ public final class PartitionFamily {
     static @Nullable String bound(long oid, Definitions definitions) {
         Schema schema = definitions.names().schema();
         TableDescriptor table = schema.table(oid);
-        if (table == null || !(table.inheritance().bound() instanceof Bound own)) {
+        Bound own = table == null ? null : table.inheritance().bound();
+        if (table == null || own == null) {
             return null;
         }
         List<String> keys = parentOf(table, schema).inheritance().keys();
