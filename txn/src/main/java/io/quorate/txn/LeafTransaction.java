@@ -44,6 +44,7 @@ final class LeafTransaction implements LeafTransactions.Leaf {
         parts = transaction.parts();
         Timestamp shared = seed.sharedSnapshot();
         parts.locks().borrow(seed.locks());
+        parts.locks().dependencies().addAll(seed.dependencies());
         parts.locks().fixTimeout(shared == null ? WAIT_MILLIS_MAX : SIBLING_WAIT_MILLIS_MAX);
         MutationBuffer buffer = parts.buffer();
         try {
@@ -130,7 +131,8 @@ final class LeafTransaction implements LeafTransactions.Leaf {
                         strays,
                         writes,
                         reads == null ? List.of() : reads.without(_ -> false),
-                        lookups == null ? List.of() : lookups.without(_ -> false))
+                        lookups == null ? List.of() : lookups.without(_ -> false),
+                        parts.locks().dependencies().all())
                 .encode(duplicates);
     }
 

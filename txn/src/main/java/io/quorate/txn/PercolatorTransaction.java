@@ -13,6 +13,7 @@ import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.SpillFile;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
@@ -247,6 +248,9 @@ final class PercolatorTransaction implements Transaction {
         buffer.rollbackTo(target.writes());
         statement().noteRollback();
         locks.rollbackTo(target.locks(), startedAt(), validation::countUnlocked);
+        if (!parts.services().faults().keeps(TxnFaults.Rule.SAVEPOINT_KEEPS_DEPENDENCIES)) {
+            locks.dependencies().forget(key -> locks.held(key) == null);
+        }
     }
 
     // Timestamps.
@@ -382,6 +386,28 @@ final class PercolatorTransaction implements Transaction {
     @Override
     public boolean hasTouched(KeyRange range) {
         return buffer.hasWritesIn(range) || locks.mayHaveIn(range);
+    }
+
+    // Pending versions.
+
+    @Override
+    public void acceptPendingVersions(boolean accepts) {
+        locks.dependencies().setAccepting(accepts);
+    }
+
+    @Override
+    public boolean hasDependencies() {
+        return !locks.dependencies().isEmpty();
+    }
+
+    @Override
+    public void settle() {
+        locks.dependencies().settle();
+    }
+
+    @Override
+    public boolean hasLostDependency() {
+        return locks.dependencies().isLost();
     }
 
     // Ending.

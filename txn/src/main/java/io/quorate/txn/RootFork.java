@@ -77,7 +77,8 @@ final class RootFork implements LeafTransactions.Fork {
                                 shared,
                                 hasSiblings || writesBegin > 0,
                                 latestLocks(limit),
-                                writes)
+                                writes,
+                                root.locks().dependencies().all())
                         .encode();
         root.locks().setHasLeaves(true);
     }
@@ -141,6 +142,7 @@ final class RootFork implements LeafTransactions.Fork {
     @Override
     public boolean adopt(ByteSlice bytes, Function<ByteSlice, DuplicateError> duplicates) {
         Delta delta = Delta.decode(bytes, duplicates);
+        root.locks().dependencies().addAll(delta.dependencies());
         noteStrays(delta, delta.strays());
         boolean isAdopted = false;
         try {
@@ -221,6 +223,7 @@ final class RootFork implements LeafTransactions.Fork {
     @Override
     public void discard(ByteSlice bytes) {
         Delta delta = Delta.decode(bytes, _ -> Seed.INHERITED);
+        root.locks().dependencies().addAll(delta.dependencies());
         noteStrays(delta, delta.strays());
         noteStrays(delta, keysOf(delta.held()));
     }

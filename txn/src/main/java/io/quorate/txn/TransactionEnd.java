@@ -16,6 +16,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.commit.AbortReason;
@@ -89,6 +90,11 @@ final class TransactionEnd {
         CommitLimit limit = new CommitLimit(maxCommit);
         if (buffer.isEmpty()) {
             try {
+                if (services.faults().keeps(TxnFaults.Rule.READ_ONLY_COMMIT_SETTLES)) {
+                    locks.dependencies().settle();
+                } else {
+                    locks.dependencies().forget(_ -> true);
+                }
                 locks.verify();
                 return snapshots.isStartDeferred()
                         ? services.oracle().lastSeen()
@@ -104,6 +110,8 @@ final class TransactionEnd {
         CommitPlan plan;
         CommitOutcome outcome;
         try {
+            // A prewrite can check only the keys that it has.
+            locks.dependencies().settleExcept(key -> locks.holds(key, RowLock.NO_KEY_UPDATE));
             plan = plan(limit);
             services.calls().prepareCommit(plan.mutations(), buffer.requestBytes());
             outcome = services.committer().commit(plan);
@@ -128,11 +136,21 @@ final class TransactionEnd {
                     Check.that(
                             commit.isAfter(latestObserved()),
                             "a transaction commits after every version that it has read");
+                    locks.dependencies().forget(_ -> true);
                     yield commit;
                 }
-                case CommitOutcome.Aborted(AbortReason reason) -> throw errorOf(reason, plan);
-                case CommitOutcome.Unknown(String why) ->
-                        throw new OutcomeToken(plan.start(), plan.primary()).unknown(why);
+                case CommitOutcome.Aborted(AbortReason reason) -> {
+                    if (reason.mayFollowLostDependency()) {
+                        locks.dependencies().settle();
+                    }
+                    throw errorOf(reason, plan);
+                }
+                case CommitOutcome.Unknown(String why) -> {
+                    QuorateException error =
+                            new OutcomeToken(plan.start(), plan.primary()).unknown(why);
+                    locks.dependencies().noteUnknownOutcome(error);
+                    throw error;
+                }
             };
         } finally {
             locks.unregister();
@@ -188,6 +206,7 @@ final class TransactionEnd {
                 written.mutations(),
                 written.keys(),
                 written.newKeys(),
+                locks.dependencies().all(),
                 buffer.requestBytes(),
                 unprotected,
                 lifetime.transactionSnapshot(),

@@ -18,6 +18,7 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.internal.ReferenceLocks.Shares;
 import io.quorate.txn.internal.Transaction.LockedRow;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.lock.Dependencies;
 import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockRequest;
 import io.quorate.txn.lock.LockRequest.OnNewer;
@@ -58,6 +59,7 @@ final class TransactionLocks {
     private final boolean rerunHelps;
     private final LockTable table = new LockTable();
     private final LockLog noted = new LockLog();
+    private final Dependencies dependencies;
 
     private long timeoutMillis;
 
@@ -86,6 +88,7 @@ final class TransactionLocks {
         this.services = services;
         this.buffer = buffer;
         this.age = age;
+        dependencies = new Dependencies(services.calls(), services.resolver());
         this.rerunHelps = options.isolation() == Isolation.READ_COMMITTED;
         this.timeoutMillis = options.lockTimeoutMillis();
     }
@@ -108,6 +111,10 @@ final class TransactionLocks {
 
     LockTable table() {
         return table;
+    }
+
+    Dependencies dependencies() {
+        return dependencies;
     }
 
     ReferenceAccess references() {
@@ -613,7 +620,8 @@ final class TransactionLocks {
                         // verified.
                         wanted.equals(table.get(keys.getFirst()))
                                 ? _ -> Shares.NONE
-                                : references::stopSharing);
+                                : references::stopSharing,
+                        dependencies);
         return services.locker().lock(table, keys, request);
     }
 }

@@ -36,5 +36,7 @@ public enum Shortcut {
     KNOWN_PREDECESSOR,
     /// A value of a few kilobytes stays in its row. Where this is declined, one of a few bytes gets
     /// keys of its own.
-    INLINE_VALUES
+    INLINE_VALUES,
+    /// A row lock is granted on a version whose commit is in the log, but not yet applied.
+    PENDING_VERSION
 }

@@ -25,6 +25,7 @@ public enum ClusterFeature {
     SLOTS_WITHOUT_LIMIT(8, "a replication slot without a time limit"),
     EXACT_LOCALES(8, "a database whose collations have exactly PostgreSQL's rules"),
     READER_LOCKS(8, "a schema change that relies on the locks of all its readers"),
+    PENDING_VERSIONS(8, "a row lock on a version that is not yet durable"),
     ;
 
     private final int since;

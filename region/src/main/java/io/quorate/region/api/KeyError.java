@@ -19,7 +19,8 @@ public sealed interface KeyError {
     @Tag(3)
     record AlreadyExists(ByteSlice key) implements KeyError {}
 
-    /// Prewrite expected a pessimistic lock of this transaction and found none.
+    /// Prewrite expected a pessimistic lock of this transaction and found none, or the pending
+    /// version under that lock was lost.
     @Tag(4)
     record PessimisticLockNotFound(ByteSlice key) implements KeyError {}
 

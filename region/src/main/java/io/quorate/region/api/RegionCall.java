@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Added;
 import io.quorate.region.api.RegionRequest.Prewrite;
 import io.quorate.tso.api.Timestamp;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A request to a region with its options. Routers, the network and stores pass this type. A new
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 ///     meanwhile, up to [#RENEWED_WAIT_MILLIS_MAX] in all
 /// @param newKeys the new keys of a [Prewrite]; null if it has none
 /// @param declinesLargeReply a read has no permit for a large reply
+/// @param acceptsPending a [RegionRequest.PessimisticLock] may be granted on pending versions,
+///     which its reply then names
+/// @param dependencies those of a [Prewrite] on its own keys; null if it has none. If one is lost,
+///     the answer is [KeyError.PessimisticLockNotFound]
 public record RegionCall(
         RegionRequest request,
         boolean readsNewest,
@@ -29,21 +34,36 @@ public record RegionCall(
         @Added(2) boolean skipsLocked,
         @Added(3) boolean renewsWait,
         @Added(4) @Nullable ByteSlice newKeys,
-        @Added(5) boolean declinesLargeReply) {
+        @Added(5) boolean declinesLargeReply,
+        @Added(6) boolean acceptsPending,
+        @Added(7) @Nullable List<Dependency> dependencies) {
     /// Within the timeout of any call and a lock's time to live, so neither has to allow for it.
     public static final long RENEWED_WAIT_MILLIS_MAX = 200;
 
     public RegionCall(RegionRequest request, boolean readsNewest, boolean drawsTimestamp) {
-        this(request, readsNewest, drawsTimestamp, false, false, false, null, false);
+        this(request, readsNewest, drawsTimestamp, false, false, false, null, false, false, null);
     }
 
     public static RegionCall receipt(RegionRequest.Get get) {
-        return new RegionCall(get, false, false, true, false, false, null, false);
+        return new RegionCall(get, false, false, true, false, false, null, false, false, null);
     }
 
     public static RegionCall lock(
-            RegionRequest.PessimisticLock lock, boolean skipsLocked, boolean renewsWait) {
-        return new RegionCall(lock, false, false, false, skipsLocked, renewsWait, null, false);
+            RegionRequest.PessimisticLock lock,
+            boolean skipsLocked,
+            boolean renewsWait,
+            boolean acceptsPending) {
+        return new RegionCall(
+                lock,
+                false,
+                false,
+                false,
+                skipsLocked,
+                renewsWait,
+                null,
+                false,
+                acceptsPending,
+                null);
     }
 
     public static RegionCall of(RegionRequest request) {
@@ -55,8 +75,21 @@ public record RegionCall(
     }
 
     public static RegionCall prewrite(
-            Prewrite prewrite, boolean drawsTimestamp, @Nullable ByteSlice newKeys) {
-        return new RegionCall(prewrite, false, drawsTimestamp, false, false, false, newKeys, false);
+            Prewrite prewrite,
+            boolean drawsTimestamp,
+            @Nullable ByteSlice newKeys,
+            List<Dependency> dependencies) {
+        return new RegionCall(
+                prewrite,
+                false,
+                drawsTimestamp,
+                false,
+                false,
+                false,
+                newKeys,
+                false,
+                false,
+                dependencies.isEmpty() ? null : dependencies);
     }
 
     /// The call as it would be if the prewrite's coordinator had drawn the timestamp.
@@ -78,7 +111,9 @@ public record RegionCall(
                 skipsLocked,
                 renewsWait,
                 newKeys,
-                declinesLargeReply);
+                declinesLargeReply,
+                acceptsPending,
+                dependencies);
     }
 
     public RegionCall decliningLargeReply() {
@@ -90,7 +125,9 @@ public record RegionCall(
                 skipsLocked,
                 renewsWait,
                 newKeys,
-                true);
+                true,
+                acceptsPending,
+                dependencies);
     }
 
     public static Prewrite withForUpdate(Prewrite request, Timestamp forUpdate) {

@@ -26,7 +26,9 @@ public record RegionFaults(boolean skipLockCheck, Set<Rule> disabled) {
         FROZEN_REGION_REFUSES_READS,
         /// Before it reads, or takes a timestamp for closed, a follower has applied what its leader had.
         FOLLOWER_WAITS_FOR_READ_INDEX,
-        VALIDATION_ON_LEADER
+        VALIDATION_ON_LEADER,
+        /// A prewrite looks for the commit records of its dependencies, and not only above its floors.
+        PREWRITE_CHECKS_DEPENDENCIES
     }
 
     public RegionFaults(boolean skipLockCheck) {

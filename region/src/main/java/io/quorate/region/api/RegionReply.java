@@ -1,6 +1,7 @@
 package io.quorate.region.api;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Tag;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
@@ -46,9 +47,19 @@ public sealed interface RegionReply permits RegionError, RegionReply.Answer {
     /// The newest committed values of the locked keys in order, if they were asked for.
     ///
     /// @param forUpdate what the locks were taken at; zero with an error
+    /// @param dependencies the pending versions among the values; null if there are none
     @Tag(4)
-    record Locked(@Nullable KeyError error, List<@Nullable ByteSlice> values, Timestamp forUpdate)
+    record Locked(
+            @Nullable KeyError error,
+            List<@Nullable ByteSlice> values,
+            Timestamp forUpdate,
+            @Added(1) @Nullable List<Dependency> dependencies)
             implements Answer {
+        public Locked(
+                @Nullable KeyError error, List<@Nullable ByteSlice> values, Timestamp forUpdate) {
+            this(error, values, forUpdate, null);
+        }
+
         public static Locked refused(KeyError error) {
             return new Locked(error, List.of(), Timestamp.ZERO);
         }

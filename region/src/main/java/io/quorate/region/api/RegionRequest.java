@@ -196,6 +196,12 @@ public sealed interface RegionRequest {
             boolean rollbackIfMissing)
             implements RegionRequest {}
 
+    /// Waits until a pending version is applied or lost. Answered by [RegionReply.Done], with
+    /// [KeyError.PessimisticLockNotFound] if it is lost, and with [KeyError.Locked] if its writer's
+    /// lock has to be resolved first.
+    @Tag(29)
+    record CheckDependency(RegionHeader header, Dependency dependency) implements RegionRequest {}
+
     /// Settles locks of decided transactions: committed at `commit`, or rolled back where that is
     /// null. Answered by [RegionReply.Done].
     @Tag(9)

@@ -2,6 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
@@ -36,13 +37,25 @@ public final class PrewriteCommand implements WriteCommand {
 
     private final Prewrite request;
     private final BitSet newKeys;
+    private final List<Dependency> dependencies;
     private final Timestamp maxRead;
     private final boolean ignoreLocks;
 
-    /// @param newKeys the positions of the mutations that put [new keys][io.quorate.region.internal.NewKeys]
-    /// @param ignoreLocks overwrite other transactions' locks: wrong, and only for showing so
     public PrewriteCommand(
             Prewrite request, BitSet newKeys, Timestamp maxRead, boolean ignoreLocks) {
+        this(request, newKeys, List.of(), maxRead, ignoreLocks);
+    }
+
+    /// @param newKeys the positions of the mutations that put [new keys][io.quorate.region.internal.NewKeys]
+    /// @param dependencies the pending versions on which some of the keys were locked
+    /// @param ignoreLocks overwrite other transactions' locks: wrong, and only for showing so
+    public PrewriteCommand(
+            Prewrite request,
+            BitSet newKeys,
+            List<Dependency> dependencies,
+            Timestamp maxRead,
+            boolean ignoreLocks) {
+        this.dependencies = dependencies;
         this.request = request;
         this.newKeys = newKeys;
         this.maxRead = maxRead;
@@ -109,6 +122,7 @@ public final class PrewriteCommand implements WriteCommand {
                         record != null
                                 ? new KeyError.RolledBack(mutation.key())
                                 : obstacle(reader, target);
+                error = error == null ? unmetDependency(reader, mutation.key()) : error;
             }
         }
         if (error != null) {
@@ -169,6 +183,22 @@ public final class PrewriteCommand implements WriteCommand {
                 mutation.mustNotExist(),
                 mutation.conflictFloor(),
                 mutation.mode());
+    }
+
+    /// Checks the dependencies on a key. The transaction's own lock does not prove them, since it may
+    /// have been taken again from a later leader.
+    private @Nullable KeyError unmetDependency(MvccReader reader, ByteSlice key) {
+        for (int i = 0; i < dependencies.size(); i++) {
+            Dependency dependency = dependencies.get(i);
+            KeyError error =
+                    dependency.key().equals(key)
+                            ? CheckDependencyCommand.obstacle(reader, dependency)
+                            : null;
+            if (error != null) {
+                return error;
+            }
+        }
+        return null;
     }
 
     /// Whether the lock may have been decided before this transaction locked the key. A new leader has lost that decision too,

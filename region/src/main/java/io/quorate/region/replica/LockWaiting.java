@@ -6,10 +6,12 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Trace;
 import io.quorate.common.internal.Deadline;
 import io.quorate.common.trace.Wait;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionError;
+import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
@@ -24,6 +26,7 @@ import io.quorate.region.replica.concurrency.LockWaiters;
 import io.quorate.region.replica.concurrency.LockWaiters.Claim;
 import io.quorate.region.replica.concurrency.LockWaiters.Wake;
 import io.quorate.tso.api.Timestamp;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -85,6 +88,10 @@ final class LockWaiting {
     }
 
     WritePipeline.Work workOf(Prewrite request, RegionCall call) {
+        List<Dependency> dependencies =
+                context.faults().keeps(RegionFaults.Rule.PREWRITE_CHECKS_DEPENDENCIES)
+                        ? Objects.requireNonNullElse(call.dependencies(), List.of())
+                        : List.of();
         return new WritePipeline.Work(
                 request.header(),
                 PrewriteCommand.keysOf(request),
@@ -93,6 +100,7 @@ final class LockWaiting {
                         new PrewriteCommand(
                                 request,
                                 NewKeys.decode(call.newKeys()),
+                                dependencies,
                                 newestRead,
                                 context.faults().skipLockCheck()));
     }

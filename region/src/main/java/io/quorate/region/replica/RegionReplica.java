@@ -30,6 +30,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.command.CheckDependencyCommand;
 import io.quorate.region.command.CheckSecondaryLocksCommand;
 import io.quorate.region.command.CheckTxnStatusCommand;
 import io.quorate.region.command.CommitCommand;
@@ -550,6 +551,8 @@ public final class RegionReplica {
                     run(open, request, new CheckTxnStatusCommand(lenient(check)), deadline);
             case RegionRequest.CheckSecondaryLocks check ->
                     run(open, request, new CheckSecondaryLocksCommand(check), deadline);
+            case RegionRequest.CheckDependency check ->
+                    run(open, request, new CheckDependencyCommand(check.dependency()), deadline);
             case RegionRequest.ResolveLock resolve ->
                     run(open, request, new ResolveLockCommand(resolve), deadline);
             case RegionRequest.ResolveRange resolve ->

@@ -22,6 +22,7 @@ public final class RequestSteps {
             case RegionRequest.Validate _ -> Step.VALIDATE;
             case RegionRequest.CheckTxnStatus _,
                     RegionRequest.CheckSecondaryLocks _,
+                    RegionRequest.CheckDependency _,
                     RegionRequest.ResolveLock _ ->
                     Step.RESOLVE_LOCK;
             case RegionRequest.Commit _,

@@ -11,6 +11,7 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
@@ -258,6 +259,8 @@ class RegionCodecsTest {
                 new RegionRequest.Validate(
                         HEADER, List.of(range), START, Timestamp.ZERO, LATER, List.of(START)),
                 new RegionRequest.CheckSecondaryLocks(HEADER, keys, START, LATER, true),
+                new RegionRequest.CheckDependency(
+                        HEADER, new Dependency(keys.getFirst(), START, LATER)),
                 new RegionRequest.Commit(HEADER, keys, START, LATER),
                 new RegionRequest.Rollback(HEADER, keys, START, true),
                 new RegionRequest.CheckTxnStatus(HEADER, KEY, START, LATER, START, true, false),

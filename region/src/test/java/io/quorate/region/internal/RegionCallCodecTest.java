@@ -26,7 +26,8 @@ class RegionCallCodecTest {
     @Test
     void namedFieldsTravelAsTheReleasedBit() {
         assertEncoded(RegionCall.newest(get(PLAIN)), get(FLAGGED));
-        assertEncoded(RegionCall.prewrite(prewrite(PLAIN), true, null), prewrite(FLAGGED));
+        assertEncoded(
+                RegionCall.prewrite(prewrite(PLAIN), true, null, List.of()), prewrite(FLAGGED));
     }
 
     @Test

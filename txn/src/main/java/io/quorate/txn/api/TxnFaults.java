@@ -1,5 +1,7 @@
 package io.quorate.txn.api;
 
+import java.util.Set;
+
 /// Ways to break the protocol on purpose, so that a demonstration or a test can show what each rule is
 /// for. Nothing but demonstrations and tests builds anything but [#NONE].
 ///
@@ -7,6 +9,22 @@ package io.quorate.txn.api;
 ///     several rows no longer add up
 /// @param lostSecondary only the primary key of a commit is written, everything else is forgotten: a
 ///     transfer takes money and gives it to nobody
-public record TxnFaults(boolean readLatest, boolean lostSecondary) {
+/// @param disabled further rules that are switched off
+public record TxnFaults(boolean readLatest, boolean lostSecondary, Set<Rule> disabled) {
     public static final TxnFaults NONE = new TxnFaults(false, false);
+
+    public enum Rule {
+        /// A commit without writes waits for the pending versions that its transaction has seen.
+        READ_ONLY_COMMIT_SETTLES,
+        /// A rollback to a savepoint keeps the dependencies of the locks that it releases.
+        SAVEPOINT_KEEPS_DEPENDENCIES,
+    }
+
+    public TxnFaults(boolean readLatest, boolean lostSecondary) {
+        this(readLatest, lostSecondary, Set.of());
+    }
+
+    public boolean keeps(Rule rule) {
+        return !disabled.contains(rule);
+    }
 }

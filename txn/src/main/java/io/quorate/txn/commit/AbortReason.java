@@ -5,6 +5,11 @@ import io.quorate.common.error.QuorateException;
 
 /// Why a transaction could not commit.
 public sealed interface AbortReason {
+    /// Whether a region has refused a key, which the loss of a pending version may have caused.
+    default boolean mayFollowLostDependency() {
+        return this instanceof Conflict || this instanceof Exists || this instanceof RolledBack;
+    }
+
     /// The key has a version that the statement which wrote it had not seen.
     record Conflict(ByteSlice key) implements AbortReason {}
 

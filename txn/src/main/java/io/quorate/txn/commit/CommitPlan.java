@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.tso.api.Timestamp;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param mutations in ascending order of their keys
 /// @param keys those of the mutations; they outlast the transaction's buffer
 /// @param newKeys the positions of the keys that have no value, provided that the transaction commits. Nobody changes it
+/// @param dependencies the pending versions under its locks; each is on a mutated key
 /// @param bytes about how much the prewrites carry
 /// @param reads the spans to validate, in order
 /// @param snapshot at which they were read
@@ -38,6 +40,7 @@ public record CommitPlan(
         List<Mutation> mutations,
         List<ByteSlice> keys,
         BitSet newKeys,
+        List<Dependency> dependencies,
         long bytes,
         List<KeyRange> reads,
         Timestamp snapshot,
@@ -69,6 +72,11 @@ public record CommitPlan(
             Cancellation.step();
         }
         Check.that(primaryMutated, "the primary is one of the mutated keys");
+        for (Dependency dependency : dependencies) {
+            Check.that(
+                    Collections.binarySearch(keys, dependency.key()) >= 0,
+                    "a prewrite checks each dependency");
+        }
     }
 
     /// How it commits unless it can in one phase.
@@ -95,6 +103,15 @@ public record CommitPlan(
         int to = from + batch.size();
         Check.that(keys.get(to - 1).equals(batch.getLast().key()), "a batch leaves out no key");
         return newKeys.get(from, to);
+    }
+
+    /// The dependencies on the keys of some consecutive mutations.
+    List<Dependency> dependenciesOf(List<Mutation> batch) {
+        if (dependencies.isEmpty()) {
+            return dependencies;
+        }
+        KeyRange range = new KeyRange(batch.getFirst().key(), batch.getLast().key().successor());
+        return dependencies.stream().filter(each -> range.contains(each.key())).toList();
     }
 
     /// All keys but the primary, in order.

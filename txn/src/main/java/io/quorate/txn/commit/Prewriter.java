@@ -164,7 +164,8 @@ final class Prewriter {
                                 secondaries,
                                 waitMillis),
                         drawsTimestamp,
-                        newKeys);
+                        newKeys,
+                        plan.dependenciesOf(mutations));
     }
 
     /// Null where it has to be tried again.

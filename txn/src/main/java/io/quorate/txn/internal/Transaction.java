@@ -141,6 +141,31 @@ public interface Transaction {
     /// for a table or advisory lock.
     void releaseLeftoverLocks();
 
+    // Pending versions: those whose commits are in their leader's log, but may still be lost with
+    // it.
+
+    /// Sets whether later row locks may be granted on pending versions, also in nested statements.
+    /// At first they may not. The caller must then [#settle] before it shows anything that it has
+    /// computed from a locked row.
+    ///
+    /// Only exclusive locks that wait at READ COMMITTED use such a version. The version is always an
+    /// update of a row that exists durably.
+    void acceptPendingVersions(boolean accepts);
+
+    /// Whether the transaction has seen a pending version that it has not settled. A rollback to a
+    /// savepoint or a restart of a statement does not change that.
+    boolean hasDependencies();
+
+    /// Waits until the pending versions that the transaction has seen are committed. If one is lost,
+    /// this and every later call fail with 40001, and so does the commit. [#commit] settles by
+    /// itself. May be called after the transaction's end; after a commit with an unknown outcome
+    /// and dependencies, it throws that error again.
+    void settle();
+
+    /// Whether [#settle] or [#commit] has failed because a pending version was lost. Nothing of the
+    /// transaction has committed then, so its work may be repeated in a new one.
+    boolean hasLostDependency();
+
     // The end.
 
     /// Declares that the commit changes whether a table is a reference table, or moves its rows to other keys. It then revokes the

@@ -3,6 +3,7 @@ package io.quorate.txn.leaf;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param strays the keys that it may have locked besides
 /// @param reads what a SERIALIZABLE commit validates
 /// @param lookups where it looked for the transaction's own writes; empty unless its seed was partial
+/// @param dependencies all that it has not settled, also those of its failed statements
 public record Delta(
         @Nullable Timestamp start,
         @Nullable ByteSlice primary,
@@ -29,7 +31,8 @@ public record Delta(
         List<ByteSlice> strays,
         List<Write> writes,
         List<KeyRange> reads,
-        List<KeyRange> lookups) {
+        List<KeyRange> lookups,
+        List<Dependency> dependencies) {
     public ByteSlice encode(Function<DuplicateError, ByteSlice> duplicates) {
         ByteWriter out = new ByteWriter(256);
         Entries.putTimestamp(start, out);
@@ -43,6 +46,7 @@ public record Delta(
                 out);
         Entries.putRanges(reads, out);
         Entries.putRanges(lookups, out);
+        Entries.putDependencies(dependencies, out);
         return out.intoSlice();
     }
 
@@ -64,7 +68,8 @@ public record Delta(
                                                 : duplicates.apply(error),
                                 in),
                         Entries.getRanges(in),
-                        Entries.getRanges(in));
+                        Entries.getRanges(in),
+                        Entries.getDependencies(in));
         in.expectEnd();
         return delta;
     }

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RowLock;
@@ -84,6 +85,27 @@ final class Entries {
                         new Entry(
                                 in.getBytes(),
                                 new HeldLock(getOneOf(MODES, in), new Timestamp(in.getLong()))));
+    }
+
+    static void putDependencies(List<Dependency> dependencies, ByteWriter out) {
+        putList(
+                dependencies,
+                out,
+                dependency -> {
+                    out.putBytes(dependency.key());
+                    out.putLong(dependency.start().value());
+                    out.putLong(dependency.commit().value());
+                });
+    }
+
+    static List<Dependency> getDependencies(ByteReader in) {
+        return getList(
+                in,
+                () ->
+                        new Dependency(
+                                copyOf(in.getBytes()),
+                                new Timestamp(in.getLong()),
+                                new Timestamp(in.getLong())));
     }
 
     static void putRanges(List<KeyRange> ranges, ByteWriter out) {

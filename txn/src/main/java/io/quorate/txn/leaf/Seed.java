@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
+import io.quorate.region.api.Dependency;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isPartial whether the root may have writes that are not here, so that the leaf must report where it looked for some
 /// @param locks the primary's first
 /// @param writes the newest of each key
+/// @param dependencies the root's, from which those writes may be computed
 public record Seed(
         TransactionOptions options,
         @Nullable Timestamp start,
@@ -30,7 +32,8 @@ public record Seed(
         @Nullable Timestamp sharedSnapshot,
         boolean isPartial,
         List<LockLog.Entry> locks,
-        List<Write> writes) {
+        List<Write> writes,
+        List<Dependency> dependencies) {
     /// Stands for the error that the root has for an inserted key. No client sees it: the root runs a failed statement again.
     public static final DuplicateError INHERITED =
             (_, _) ->
@@ -54,6 +57,7 @@ public record Seed(
         out.putBoolean(isPartial);
         Entries.putLocks(locks, out);
         Entries.putWrites(writes, _ -> ByteSlice.EMPTY, out);
+        Entries.putDependencies(dependencies, out);
         return out.intoSlice();
     }
 
@@ -72,7 +76,8 @@ public record Seed(
                         Entries.getTimestamp(in),
                         in.getBoolean(),
                         Entries.getLocks(in),
-                        Entries.getWrites(_ -> INHERITED, in));
+                        Entries.getWrites(_ -> INHERITED, in),
+                        Entries.getDependencies(in));
         in.expectEnd();
         return seed;
     }

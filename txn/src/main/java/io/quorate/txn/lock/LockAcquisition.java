@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Parallel;
 import io.quorate.common.env.Trace;
 import io.quorate.common.internal.Backoff;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
@@ -299,10 +300,13 @@ final class LockAcquisition {
     private SendResult ask(Part part) {
         boolean skipsLocked = request.waitPolicy() == WaitPolicy.SKIP_LOCKED;
         boolean renewsWait = request.inOrder() && wait.mayBeRenewed();
+        boolean acceptsPending = request.acceptsPending(part.keys().size());
         return calls.call(
                 part.keys().getFirst(),
                 RegionCalls.TIMEOUT_NANOS + part.waitMillis() * NANOS_PER_MILLI,
-                header -> RegionCall.lock(requestOf(part, header), skipsLocked, renewsWait));
+                header ->
+                        RegionCall.lock(
+                                requestOf(part, header), skipsLocked, renewsWait, acceptsPending));
     }
 
     private RegionRequest.PessimisticLock requestOf(Part part, RegionHeader header) {
@@ -327,7 +331,10 @@ final class LockAcquisition {
                         && locked.error() == null
                 ? new SendResult.Answered(
                         new RegionReply.Locked(
-                                null, budget.keepAll(locked.values()), locked.forUpdate()))
+                                null,
+                                budget.keepAll(locked.values()),
+                                locked.forUpdate(),
+                                locked.dependencies()))
                 : result;
     }
 
@@ -345,6 +352,10 @@ final class LockAcquisition {
                 count > 0 && count <= part.keys().size(),
                 "a reply has the values of the first keys");
         Trace.current().addKeysRead(count);
+        List<Dependency> pending = reply.dependencies();
+        if (pending != null) {
+            request.dependencies().addAll(pending);
+        }
         List<ByteSlice> locked = new ArrayList<>(count);
         List<ByteSlice> absent = new ArrayList<>(0);
         for (int i = 0; i < count; i++) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param timeoutMillis for all waiting for others' locks together; 0 without end
 /// @param duplicate the error for a key that exists; null where keys may exist
 /// @param stopSharing stops the nodes from granting KEY SHARE on keys of reference tables, and gives what they have granted
+/// @param dependencies gets the pending versions on which keys are locked
 public record LockRequest(
         Timestamp start,
         Timestamp forUpdate,
@@ -31,7 +32,18 @@ public record LockRequest(
         long timeoutMillis,
         TransactionAge age,
         @Nullable Function<ByteSlice, QuorateException> duplicate,
-        Function<List<ByteSlice>, Shares> stopSharing) {
+        Function<List<ByteSlice>, Shares> stopSharing,
+        Dependencies dependencies) {
+    /// Whether this many keys may be locked on pending versions. Only a request that would wait for
+    /// the row, and then go on with its newer version, gains by that.
+    boolean acceptsPending(int keyCount) {
+        return waitPolicy == WaitPolicy.WAIT
+                && onNewer != OnNewer.FAIL
+                && !mode.isShared()
+                && !refusesRows()
+                && dependencies.accepts(keyCount);
+    }
+
     /// Whether the region refuses keys that have a row.
     boolean refusesRows() {
         return duplicate != null || onNewer == OnNewer.PROBE;

@@ -87,6 +87,7 @@ public final class ModelRegions {
             case RegionRequest.PessimisticRollback back -> back.keys();
             case RegionRequest.Validate validate -> List.of(validate.spans().getFirst().start());
             case RegionRequest.CheckSecondaryLocks check -> check.keys();
+            case RegionRequest.CheckDependency check -> List.of(check.dependency().key());
             case RegionRequest.Commit commit -> commit.keys();
             case RegionRequest.Rollback rollback -> rollback.keys();
             case RegionRequest.CheckTxnStatus check -> List.of(check.primary());

@@ -68,6 +68,8 @@ public final class ModelStore {
             case RegionRequest.ResolveRange resolve -> resolve(resolve);
             case RegionRequest.TxnHeartbeat beat -> heartbeat(beat);
             case RegionRequest.ScanLocks scan -> scanLocks(scan);
+            case RegionRequest.CheckDependency _ ->
+                    throw Check.unreachable("the model has no pending versions");
             case RegionRequest.Split _ -> throw Check.unreachable("no coordinator splits");
             case RegionRequest.TransferLeader _ -> throw Check.unreachable("nor moves leaders");
             case RegionRequest.Export _, RegionRequest.Ingest _, RegionRequest.Load _ ->

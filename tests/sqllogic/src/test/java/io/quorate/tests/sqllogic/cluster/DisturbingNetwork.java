@@ -23,15 +23,10 @@ record DisturbingNetwork(Network network, Reshaper reshaper, Set<String> served,
         Q sent =
                 request instanceof RegionCall call
                         ? (Q)
-                                new RegionCall(
+                                call.with(
                                         disturb(call.request()),
                                         call.readsNewest(),
-                                        call.drawsTimestamp(),
-                                        call.readsReceipt(),
-                                        call.skipsLocked(),
-                                        call.renewsWait(),
-                                        call.newKeys(),
-                                        call.declinesLargeReply())
+                                        call.drawsTimestamp())
                         : request;
         return network.call(to, service, sent, timeoutNanos);
     }
