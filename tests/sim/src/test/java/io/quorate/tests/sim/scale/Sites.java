@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.region.SplitConfig;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimWorld;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// Simulated nodes at equal distances. Only the links take time.
 final class Sites implements AutoCloseable {
@@ -29,7 +31,7 @@ final class Sites implements AutoCloseable {
 
     final SimWorld world = new SimWorld(1);
     private final Engines engines = new Engines(GarbageConfig.STANDARD);
-    private final Cluster cluster = new Cluster(world, engines::start);
+    private final Cluster cluster;
     private final int count;
 
     interface Job {
@@ -37,7 +39,14 @@ final class Sites implements AutoCloseable {
     }
 
     Sites(int count) {
+        this(count, SplitConfig.STANDARD, _ -> {});
+    }
+
+    /// @param configuration changes the cluster before it runs
+    Sites(int count, SplitConfig splits, Consumer<Cluster> configuration) {
         this.count = count;
+        cluster = new Cluster(world, splits, engines::start);
+        configuration.accept(cluster);
         cluster.collectNoGarbage();
         cluster.storeBy(TpccCluster.STORES);
         cluster.tickEvery(TpccCluster.TICK_MILLIS);
