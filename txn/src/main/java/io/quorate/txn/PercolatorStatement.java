@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// 3. [#checkWrites] throws NEWER_ROW.
 /// 4. The caller restarts it. That takes back its writes and those of its triggers. The regions keep the locks.
 /// 5. The [next][#next] handle reads a new snapshot, after which the locked rows cannot have changed. It requests the locks that it
-///    needs again, and releases the others before it waits and when it ends.
+///    needs again, and releases the others before it waits and when it ends. It takes the newer rows from [KeptRows].
 /// 6. The third run keeps its snapshot: it [locks the newest versions][#lockLatest], and rechecks those that have changed.
 ///
 /// A trigger's statements are [children][#child]. One that meets a newer row goes through these steps by itself.
@@ -79,7 +79,7 @@ final class PercolatorStatement implements TxnStatement {
         this.view = view;
         this.visible = visible;
         parts = transaction.parts();
-        reads = new StatementReads(parts, view, visible);
+        reads = new StatementReads(parts, view, visible, run);
         locking = new StatementLocks(parts, view, visible, reads, run);
         writes = new StatementWrites(parts, view, visible, locking);
     }
@@ -113,7 +113,8 @@ final class PercolatorStatement implements TxnStatement {
         TransactionLocks.Mark before = locks.mark();
         try {
             view.runChecked(
-                    () -> requireValidPlan(run), () -> run.run(attempt, before.held(), statement));
+                    () -> requireValidPlan(run),
+                    () -> run.run(attempt, before.held(), () -> runAndCheckKeptRows(statement)));
         } catch (QuorateException error) {
             if (Restart.needsNewSnapshot(error)
                     && parts.isPessimistic()
@@ -126,6 +127,18 @@ final class PercolatorStatement implements TxnStatement {
         if (attempt > 0 && locks.table().canRelease()) {
             locks.releaseLeftovers();
         }
+    }
+
+    private void runAndCheckKeptRows(Runnable statement) {
+        try {
+            statement.run();
+        } catch (QuorateException error) {
+            if (error.code().mayDependOnRows()) {
+                reads.checkKeptRows();
+            }
+            throw error;
+        }
+        reads.checkKeptRows();
     }
 
     private void requireValidPlan(RestartableRun run) {

@@ -7,6 +7,7 @@ import io.quorate.txn.lock.PessimisticLocker;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// One run of a READ COMMITTED statement that takes locks.
 ///
@@ -30,10 +31,14 @@ final class RestartableRun {
     /// The rows that an upsert has skipped in any run. Looked up by key only.
     private Set<ByteSlice> skipped = Set.of();
 
+    /// The newer rows that the first run has locked, until the second has ended. Null if none.
+    private @Nullable KeptRows kept;
+
     /// The run of the next handle, with what it needs from this one if it repeats the statement.
     RestartableRun next() {
         RestartableRun next = new RestartableRun();
         next.skipped = skipped;
+        next.kept = kept;
         return next;
     }
 
@@ -42,6 +47,7 @@ final class RestartableRun {
         lockMark = heldLocks;
         if (number == 0) {
             skipped = Set.of();
+            kept = null;
         }
         attempt = number;
         isRunning = true;
@@ -57,6 +63,7 @@ final class RestartableRun {
             isRunning = false;
             isStale = false;
             attempt = 0;
+            kept = number == 0 ? kept : null;
         }
     }
 
@@ -78,6 +85,11 @@ final class RestartableRun {
 
     boolean wasSkipped(ByteSlice key) {
         return isRerun() && skipped.contains(key);
+    }
+
+    /// Returns the rows that the first run has kept for this one; null if it is another run.
+    @Nullable KeptRows keptRows() {
+        return attempt == 1 ? kept : null;
     }
 
     boolean isStale() {
@@ -116,8 +128,15 @@ final class RestartableRun {
 
     /// Throws NEWER_ROW at once outside of [#run].
     void locked(PessimisticLocker.Result result) {
-        if (result.metNewer()) {
-            markStale();
+        if (!result.metNewer()) {
+            return;
+        }
+        markStale();
+        if (attempt == 0) {
+            if (kept == null) {
+                kept = new KeptRows();
+            }
+            kept.keep(result.rows());
         }
     }
 

@@ -310,6 +310,10 @@ final class StatementLocks {
                         ? Map.of()
                         : locks.takeRows(
                                 run, fresh, new HeldLock(mode, view.timestamp()), wait, inOrder);
+        KeptRows kept = run.keptRows();
+        if (kept != null && !taken.isEmpty() && mode.covers(RowLock.SHARE)) {
+            kept.confirm(taken, view.timestamp());
+        }
         // A stale run goes on with the values of its snapshot.
         if (taken.size() < fresh.size()) {
             for (ByteSlice key : fresh) {

@@ -3,6 +3,7 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.call.ValueBudget;
@@ -29,9 +30,12 @@ final class StatementReads {
     private final TransactionLifetime lifetime;
     private final StatementView view;
     private final VisibleWrites visible;
+    private final RestartableRun run;
     private @Nullable PrefetchedRows prefetched;
 
-    StatementReads(TransactionParts parts, StatementView view, VisibleWrites visible) {
+    StatementReads(
+            TransactionParts parts, StatementView view, VisibleWrites visible, RestartableRun run) {
+        this.run = run;
         this.parts = parts;
         this.view = view;
         this.visible = visible;
@@ -44,7 +48,7 @@ final class StatementReads {
         if (own != null) {
             return own.value();
         }
-        List<KeyValue> row = readPrefetched(key);
+        List<KeyValue> row = readKnown(key);
         return row == null ? view.get(key) : row.isEmpty() ? null : row.getFirst().value();
     }
 
@@ -75,7 +79,7 @@ final class StatementReads {
                 values[i] = budget.keep(own.value());
                 continue;
             }
-            List<KeyValue> row = readPrefetched(key);
+            List<KeyValue> row = readKnown(key);
             if (row == null) {
                 missingAt[missing.size()] = i;
                 missing.add(key);
@@ -206,6 +210,28 @@ final class StatementReads {
             prefetched = new PrefetchedRows(view.timestamp());
         }
         prefetched.put(range, rows);
+    }
+
+    /// Returns the key's row or none, if it was kept or prefetched. Returns null otherwise.
+    private @Nullable List<KeyValue> readKnown(ByteSlice key) {
+        KeptRows kept = run.keptRows();
+        ByteSlice value =
+                kept != null
+                                && kept.has(key)
+                                && parts.locks().table().isSetAside(key, RowLock.SHARE)
+                        ? kept.use(key, view.timestamp())
+                        : null;
+        return value == null ? readPrefetched(key) : List.of(new KeyValue(key, value));
+    }
+
+    /// Makes the run stale if it has used a [kept][KeptRows] value that its snapshot does not have.
+    void checkKeptRows() {
+        KeptRows kept = run.keptRows();
+        if (kept != null
+                && !run.isStale()
+                && !kept.wereCurrent(at -> parts.snapshots().unvalidatedReader(at)::get)) {
+            run.markStale();
+        }
     }
 
     /// The key's row or none, which counts as read. Null if it was not prefetched.
