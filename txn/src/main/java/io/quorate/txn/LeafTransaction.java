@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A transaction that starts from a [Seed] and ends in a [Delta].
 final class LeafTransaction implements LeafTransactions.Leaf {
-    /// A longer wait is left to the root, whose session shows it in `pg_locks`.
-    static final long WAIT_MILLIS_MAX = 50;
+    /// A longer wait for one holder is left to the root, whose session shows it in `pg_locks`. A
+    /// wait in a queue that advances stays here, since the root would hold the row across a hop.
+    static final long STALL_MILLIS_MAX = 50;
 
     /// Siblings lock out of order, so they must not wait. 0 would mean no limit.
     private static final long SIBLING_WAIT_MILLIS_MAX = 1;
@@ -39,13 +40,17 @@ final class LeafTransaction implements LeafTransactions.Leaf {
 
     private record Mark(int writes, TransactionLocks.Mark locks) {}
 
-    LeafTransaction(Services services, Seed seed) {
+    LeafTransaction(Services services, Seed seed, long lockTimeoutMillis) {
         transaction = PercolatorTransaction.leaf(services, seed.options());
         parts = transaction.parts();
         Timestamp shared = seed.sharedSnapshot();
         parts.locks().borrow(seed.locks());
         parts.locks().dependencies().addAll(seed.dependencies());
-        parts.locks().fixTimeout(shared == null ? WAIT_MILLIS_MAX : SIBLING_WAIT_MILLIS_MAX);
+        if (shared == null) {
+            parts.locks().limitStalls(STALL_MILLIS_MAX, lockTimeoutMillis);
+        } else {
+            parts.locks().fixTimeout(SIBLING_WAIT_MILLIS_MAX);
+        }
         MutationBuffer buffer = parts.buffer();
         try {
             seed.writes()

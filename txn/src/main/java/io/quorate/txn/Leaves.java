@@ -92,13 +92,13 @@ final class Leaves implements LeafTransactions {
     }
 
     @Override
-    public Leaf beginLeaf(ByteSlice seed) {
-        return new LeafTransaction(services, Seed.decode(seed));
+    public Leaf beginLeaf(ByteSlice seed, long lockTimeoutMillis) {
+        return new LeafTransaction(services, Seed.decode(seed), lockTimeoutMillis);
     }
 
     @Override
     public Leaf beginCompleteLeaf(ByteSlice seed, long lockTimeoutMillis) {
-        LeafTransaction leaf = new LeafTransaction(services, Seed.decode(seed));
+        LeafTransaction leaf = new LeafTransaction(services, Seed.decode(seed), lockTimeoutMillis);
         leaf.markComplete(lockTimeoutMillis);
         return leaf;
     }

@@ -115,7 +115,8 @@ final class PercolatorTransaction implements Transaction {
         transaction.lifetime.startAt(receipt.start());
         transaction.lifetime.importSnapshot(now);
         transaction.statement().snapshotView().choose(now);
-        transaction.locks.fixTimeout(LeafTransaction.WAIT_MILLIS_MAX);
+        transaction.locks.limitStalls(
+                LeafTransaction.STALL_MILLIS_MAX, options.lockTimeoutMillis());
         transaction.shownStart = now;
         return transaction;
     }

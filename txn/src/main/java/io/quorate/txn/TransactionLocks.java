@@ -23,6 +23,7 @@ import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockRequest;
 import io.quorate.txn.lock.LockRequest.OnNewer;
 import io.quorate.txn.lock.LockTable;
+import io.quorate.txn.lock.LockWait;
 import io.quorate.txn.lock.PessimisticLocker;
 import io.quorate.txn.lock.TransactionAge;
 import io.quorate.txn.reference.ReferenceAccess;
@@ -52,6 +53,8 @@ final class TransactionLocks {
     /// Locks are released so many at a time.
     private static final int RELEASED_MAX = 4_096;
 
+    private static final int LOCK_TIMEOUT_PARTS = 4;
+
     private final Services services;
     private final MutationBuffer buffer;
     private final Supplier<TransactionAge> age;
@@ -64,6 +67,9 @@ final class TransactionLocks {
     private long timeoutMillis;
 
     private boolean isTimeoutFixed;
+
+    /// The limits of a wait in a row's queue, if they are not just the timeout. See [#limitStalls].
+    private LockWait.@Nullable Limits queueLimits;
 
     /// Whether [#withoutWaiting] runs.
     private boolean isTentative;
@@ -107,6 +113,17 @@ final class TransactionLocks {
     void fixTimeout(long millis) {
         timeoutMillis = millis;
         isTimeoutFixed = true;
+        queueLimits = null;
+    }
+
+    /// As [#fixTimeout], but a wait in a row's queue goes on while that advances.
+    ///
+    /// @param lockTimeoutMillis the client's. Its gateway waits that long again, so the wait here
+    ///     takes only a part of it
+    void limitStalls(long millis, long lockTimeoutMillis) {
+        fixTimeout(millis);
+        long totalMillis = Math.max(millis, lockTimeoutMillis / LOCK_TIMEOUT_PARTS);
+        queueLimits = new LockWait.Limits(lockTimeoutMillis == 0 ? 0 : totalMillis, millis);
     }
 
     LockTable table() {
@@ -612,7 +629,7 @@ final class TransactionLocks {
                         onNewer,
                         wait,
                         inOrder,
-                        timeoutMillis,
+                        queueLimits == null ? LockWait.Limits.total(timeoutMillis) : queueLimits,
                         running,
                         duplicate,
 

@@ -107,7 +107,7 @@ final class Prewriter {
                         calls.env(),
                         detector,
                         plan.start(),
-                        plan.lockTimeoutMillis(),
+                        LockWait.Limits.total(plan.lockTimeoutMillis()),
                         !onePhase || plan.locked(),
                         plan.optimistic())) {
             Waiting waiting = new Waiting(wait);

@@ -38,7 +38,8 @@ public interface LeafTransactions {
     /// See [io.quorate.tso.api.TimestampOracle#expectSpare].
     boolean expectSpareStart();
 
-    Leaf beginLeaf(ByteSlice seed);
+    /// @param lockTimeoutMillis the client's, or 0 for none. The leaf waits for only a part of it
+    Leaf beginLeaf(ByteSlice seed, long lockTimeoutMillis);
 
     /// Begins the leaf of a [complete seed][#forkComplete]. It can tell its own locks from its root's, so it may roll back to a savepoint.
     /// It also sends heartbeats, and so may run for long.

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param upgraded the weaker lock that the transaction has on every key; null where it has none
 /// @param inOrder whether a key is waited for with all earlier ones held, and no later one. Otherwise WAIT
 ///     applies only to a commit that is under way, and any other lock ends the request with LOCK_NOT_AVAILABLE
-/// @param timeoutMillis for all waiting for others' locks together; 0 without end
+/// @param limits for all waiting for others' locks together
 /// @param duplicate the error for a key that exists; null where keys may exist
 /// @param stopSharing stops the nodes from granting KEY SHARE on keys of reference tables, and gives what they have granted
 /// @param dependencies gets the pending versions on which keys are locked
@@ -29,7 +29,7 @@ public record LockRequest(
         OnNewer onNewer,
         WaitPolicy waitPolicy,
         boolean inOrder,
-        long timeoutMillis,
+        LockWait.Limits limits,
         TransactionAge age,
         @Nullable Function<ByteSlice, QuorateException> duplicate,
         Function<List<ByteSlice>, Shares> stopSharing,

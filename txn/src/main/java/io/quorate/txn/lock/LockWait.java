@@ -51,15 +51,29 @@ public final class LockWait implements AutoCloseable {
     private final Env env;
     private final DetectorNode detector;
     private final Timestamp waiter;
-    private final long timeoutMillis;
+    private final Limits limits;
     private final boolean holdsLocks;
     private final boolean yields;
     private @Nullable ObservedWait observed;
     private long startedNanos;
     private boolean started;
+
+    /// When the wait began, or was last seen to have another holder.
+    private long advancedNanos;
+
     private @Nullable LockInfo holder;
     private long holderSinceNanos;
     private boolean registered;
+
+    /// The time limits of a wait. Either is 0 for no limit.
+    ///
+    /// @param totalMillis limits the whole wait
+    /// @param stallMillis limits the time in which the row does not pass to another holder
+    public record Limits(long totalMillis, long stallMillis) {
+        public static Limits total(long millis) {
+            return new Limits(millis, 0);
+        }
+    }
 
     /// @param holdsLocks whether the waiter may have row locks that others wait for
     /// @param yields whether it is the victim of any deadlock that it is part of, whatever its age
@@ -67,7 +81,7 @@ public final class LockWait implements AutoCloseable {
             Env env,
             DetectorNode detector,
             Timestamp waiter,
-            long timeoutMillis,
+            Limits limits,
             boolean holdsLocks,
             boolean yields) {
         this.holdsLocks = holdsLocks;
@@ -75,7 +89,7 @@ public final class LockWait implements AutoCloseable {
         this.env = env;
         this.detector = detector;
         this.waiter = waiter;
-        this.timeoutMillis = timeoutMillis;
+        this.limits = limits;
     }
 
     /// Whether the holder's primary should be asked before waiting. That takes a timestamp and the primary's latch, and
@@ -84,6 +98,9 @@ public final class LockWait implements AutoCloseable {
     /// @param nowMillis about the oracle's time
     public boolean suspects(LockInfo lock, long nowMillis) {
         long now = env.clock().nanos();
+        if (holder != null && !lock.start().equals(holder.start())) {
+            advancedNanos = now;
+        }
         // A holder that has prewritten meanwhile is making progress.
         if (holder == null
                 || !lock.start().equals(holder.start())
@@ -113,9 +130,18 @@ public final class LockWait implements AutoCloseable {
     }
 
     private boolean hasTimedOut(long nowNanos) {
-        return started
-                && timeoutMillis > 0
-                && (nowNanos - startedNanos) / NANOS_PER_MILLI >= timeoutMillis;
+        return started && leftMillis(nowNanos) <= 0;
+    }
+
+    /// Returns the time until the nearer limit, which is the largest number if there is none.
+    private long leftMillis(long nowNanos) {
+        return Math.min(
+                leftOf(limits.totalMillis(), started ? nowNanos - startedNanos : 0),
+                leftOf(limits.stallMillis(), started ? nowNanos - advancedNanos : 0));
+    }
+
+    private static long leftOf(long limitMillis, long usedNanos) {
+        return limitMillis == 0 ? Long.MAX_VALUE : limitMillis - usedNanos / NANOS_PER_MILLI;
     }
 
     /// How many milliseconds a request may wait before any holder is known. It is 0 where a deadlock is likely, since the detector
@@ -123,22 +149,27 @@ public final class LockWait implements AutoCloseable {
     /// call's timeout and to the lock's time to live.
     long firstSliceMillis() {
         long millis = FIRST_SLICE_MILLIS + slackMillis(0);
-        return isEager() || millis > SLICE_MILLIS_MAX ? 0 : withinTimeout(millis, 0);
+        return isEager() || millis > SLICE_MILLIS_MAX ? 0 : Math.min(millis, leftMillis(0));
     }
 
     /// Whether the leader may renew a slice while the row passes from one holder to the next. Such a wait is no deadlock and its
     /// holders are alive, so nothing has to be asked or reported. A timeout or a report needs slices of known length.
     boolean mayBeRenewed() {
-        return timeoutMillis == 0 && !registered;
+        return limits.totalMillis() == 0 && !registered;
     }
 
     /// Records that a slice has ended without the lock. If it was the first, the wait began with it, and not with the search for
     /// the region's leader.
     void noteSlice(long millis) {
         if (!started) {
-            started = true;
-            startedNanos = env.clock().nanos() - millis * NANOS_PER_MILLI;
+            startAt(env.clock().nanos() - millis * NANOS_PER_MILLI);
         }
+    }
+
+    private void startAt(long nanos) {
+        started = true;
+        startedNanos = nanos;
+        advancedNanos = nanos;
     }
 
     /// How many milliseconds to wait for `lock` now. Throws DEADLOCK_DETECTED if this transaction has to
@@ -194,13 +225,12 @@ public final class LockWait implements AutoCloseable {
         boolean isEager = isEager();
         boolean isFirst = !started;
         if (isFirst) {
-            started = true;
-            startedNanos = now;
+            startAt(now);
         }
         long waitedMillis = (now - startedNanos) / NANOS_PER_MILLI;
         if (hasTimedOut(now)) {
-            throw notAvailable(
-                    holders.getFirst(), "lock_timeout (" + timeoutMillis + " ms) passed");
+            long limitMillis = Math.max(limits.totalMillis(), limits.stallMillis());
+            throw notAvailable(holders.getFirst(), "lock_timeout (" + limitMillis + " ms) passed");
         }
         if (!isFirst) {
             // The holder may be waiting for memory.
@@ -221,7 +251,7 @@ public final class LockWait implements AutoCloseable {
                 isEager
                         ? Math.clamp(waitedMillis / 2, EAGER_SLICE_MILLIS, SLICE_MILLIS_MAX)
                         : Math.clamp(waitedMillis, FIRST_SLICE_MILLIS, SLICE_MILLIS_MAX);
-        return withinTimeout(sliceMillis + slackMillis, waitedMillis);
+        return Math.min(sliceMillis + slackMillis, leftMillis(now));
     }
 
     private boolean isEager() {
@@ -235,20 +265,11 @@ public final class LockWait implements AutoCloseable {
         return Math.clamp(2 * waitedMillis, 2 * slack, 4 * slack);
     }
 
-    private long withinTimeout(long sliceMillis, long waitedMillis) {
-        return timeoutMillis == 0
-                ? sliceMillis
-                : Math.max(1, Math.min(sliceMillis, timeoutMillis - waitedMillis));
-    }
-
     /// Keeps the victim's locks until a distant survivor is back in their queue. It has left the queue to report the wait that
     /// closed the cycle, so the victim's retry would get the locks first, and repeat the deadlock for ever.
     private void awaitSurvivor() {
         long pauseNanos = Math.min(Slack.nanos(env), ROUND_TRIP_NANOS_MAX);
-        if (timeoutMillis > 0) {
-            long waitedNanos = env.clock().nanos() - startedNanos;
-            pauseNanos = Math.min(pauseNanos, MILLISECONDS.toNanos(timeoutMillis) - waitedNanos);
-        }
+        pauseNanos = Math.min(pauseNanos, MILLISECONDS.toNanos(leftMillis(env.clock().nanos())));
         if (pauseNanos > 0) {
             Cancellation.sleep(env, pauseNanos);
         }

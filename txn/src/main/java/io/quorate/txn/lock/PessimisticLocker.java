@@ -60,7 +60,7 @@ public final class PessimisticLocker {
                         calls.env(),
                         detector,
                         request.start(),
-                        request.timeoutMillis(),
+                        request.limits(),
                         !table.isEmpty() || keys.size() > 1,
                         false)) {
             LockAcquisition acquisition =
@@ -92,7 +92,13 @@ public final class PessimisticLocker {
             boolean yields) {
         Timestamp lastCommit = Timestamp.ZERO;
         try (LockWait wait =
-                new LockWait(calls.env(), detector, waiter, timeoutMillis, !yields, yields)) {
+                new LockWait(
+                        calls.env(),
+                        detector,
+                        waiter,
+                        LockWait.Limits.total(timeoutMillis),
+                        !yields,
+                        yields)) {
             for (List<ByteSlice> batch : calls.batches(keys)) {
                 Shares shares = stopSharing.apply(batch);
                 while (shares.firstHeld() != null) {

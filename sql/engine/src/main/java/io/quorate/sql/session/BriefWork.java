@@ -34,7 +34,7 @@ final class BriefWork extends DelegateWork {
 
     @Override
     Leaf beginLeaf(InLeaf scope, TransactionOptions options) {
-        return leaves.beginLeaf(scope.seed());
+        return leaves.beginLeaf(scope.seed(), options.lockTimeoutMillis());
     }
 
     @Override

@@ -197,7 +197,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
                         scope.isOptimistic() ? LockMode.OPTIMISTIC : LockMode.PESSIMISTIC,
                         options.readOnly(),
                         scope.isOptimistic() && !hasRoutines,
-                        0);
+                        options.lockTimeoutMillis());
         return leaves.beginWhole(own, scope.receipt());
     }
 

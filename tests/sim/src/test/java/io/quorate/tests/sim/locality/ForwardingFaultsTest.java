@@ -653,7 +653,7 @@ class ForwardingFaultsTest {
     private LeafTransactions.Leaf leafOf(Transaction root) {
         ByteSlice seed =
                 on(gateway, () -> leaves(gateway).fork(root, List.of(KeyRange.ALL), false).seed());
-        return on(leader, () -> leaves(leader).beginLeaf(seed));
+        return on(leader, () -> leaves(leader).beginLeaf(seed, 0));
     }
 
     /// The SQLSTATE; empty on success.
