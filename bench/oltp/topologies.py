@@ -38,27 +38,27 @@ def arrange(name: str, quorate: System, dataset: Dataset | None) -> System:
     if name == "scattered" and tables:
         _scatter(quorate, tables)
     if name == "leading":
-        return quorate.with_clients_on(_leaders(quorate, tables).most_common(1)[0][0])
+        return quorate.with_clients_on(leaders(quorate, tables).most_common(1)[0][0])
     return quorate
 
 
 def _scatter(quorate: System, tables: list[str]) -> None:
     for table in tables:
-        leaders = _leaders(quorate, [table])
-        if leaders.total() <= SPLITS:
+        counts = leaders(quorate, [table])
+        if counts.total() <= SPLITS:
             quorate.sql(f"alter table {table} split at random {SPLITS} seed 1")
-        if len(leaders) < len(quorate.ports):
+        if len(counts) < len(quorate.ports):
             quorate.sql(f"alter table {table} scatter")
-    if len(_leaders(quorate, tables)) < len(quorate.ports):
+    if len(leaders(quorate, tables)) < len(quorate.ports):
         raise Failure(f"SCATTER left a node without a leader of {', '.join(tables)}")
 
 
-def _leaders(quorate: System, tables: list[str]) -> Counter[int]:
+def leaders(quorate: System, tables: list[str]) -> Counter[int]:
     """How many regions of the tables each node leads; without tables, of all regions."""
     rows = quorate.sql("".join(f"show regions from table {table};" for table in tables) or "show regions")
     # Columns: region, start_key, end_key, leader, replicas and others. Keys may contain the separator.
-    leaders = dict(re.findall(r"^(\d+)\|.*\|(\d*)\|\{[\d,]*\}\|", rows, re.MULTILINE))
-    counts = Counter(int(node) for node in leaders.values() if node)
+    by_region = dict(re.findall(r"^(\d+)\|.*\|(\d*)\|\{[\d,]*\}\|", rows, re.MULTILINE))
+    counts = Counter(int(node) for node in by_region.values() if node)
     if not counts:
         raise Failure(f"no region has a leader:\n{rows}")
     return counts

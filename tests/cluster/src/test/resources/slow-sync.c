@@ -18,16 +18,16 @@ static long delay_millis(void) {
     return millis;
 }
 
-static long now_millis(void) {
+static long now_micros(void) {
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    return now.tv_sec * 1000000 + now.tv_nsec / 1000;
 }
 
 /* Also runs at exit, where RocksDB waits for the sync of a flush if one happens to be under way. */
 __attribute__((destructor)) static void delay(void) {
-    long began = now_millis();
-    while (now_millis() - began < delay_millis()) usleep(10000);
+    long began = now_micros(), left;
+    while ((left = began + delay_millis() * 1000 - now_micros()) > 0) usleep(left < 10000 ? left : 10000);
 }
 
 static int delayed(long call, int descriptor) {
