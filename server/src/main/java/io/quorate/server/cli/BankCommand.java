@@ -144,9 +144,9 @@ final class BankCommand implements Callable<Integer> {
     @Option(
             names = "--mode",
             paramLabel = "MODE",
-            description = "optimistic, pessimistic or both (default: ${DEFAULT-VALUE})",
-            defaultValue = "both")
-    private String mode = "both";
+            description =
+                    "optimistic, pessimistic or both (default: both, or pessimistic with --hot-account)")
+    private @Nullable String mode;
 
     @Option(
             names = "--break",
@@ -162,6 +162,11 @@ final class BankCommand implements Callable<Integer> {
             description = "how many accounts; fewer conflict more (default: ${DEFAULT-VALUE})",
             defaultValue = "16")
     private int accounts = 16;
+
+    @Option(
+            names = "--hot-account",
+            description = "let every transfer pay into one account, as a merchant's customers do")
+    private boolean hotAccount;
 
     @Option(
             names = "--workers",
@@ -188,6 +193,7 @@ final class BankCommand implements Callable<Integer> {
                         modes(),
                         fault == null ? null : PlantedFault.named(fault).optionName(),
                         accounts,
+                        hotAccount,
                         workers,
                         console);
         BankDemo demo = new BankDemo(config, new Nodes(), spec.commandLine().getOut());
@@ -223,7 +229,7 @@ final class BankCommand implements Callable<Integer> {
     }
 
     private List<TransactionMode> modes() {
-        return switch (mode) {
+        return switch (Objects.requireNonNullElse(mode, hotAccount ? "pessimistic" : "both")) {
             case "optimistic" -> List.of(TransactionMode.OPTIMISTIC);
             case "pessimistic" -> List.of(TransactionMode.PESSIMISTIC);
             case "both" -> List.of(TransactionMode.OPTIMISTIC, TransactionMode.PESSIMISTIC);

@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -17,12 +18,16 @@ import java.util.stream.LongStream;
 /// `bank_account` holds the balances and is split so that the two accounts of a transfer mostly lie in
 /// different regions with different leaders: each transfer is a two-phase commit. `bank_ledger` has
 /// one row for each transfer.
+///
+/// With a hot account, every transfer pays into account 0. The tables are split but not scattered,
+/// since only commits that one node leads share Raft rounds.
 final class Bank {
     static final long OPENING_BALANCE = 1_000;
 
     /// Ids of one worker's transfers lie together, from its number times this.
     static final long IDS_PER_WORKER = 1_000_000_000L;
 
+    private static final long HOT_ACCOUNT = 0;
     private static final int ACCOUNTS_PER_REGION = 2;
     private static final int REGIONS_MAX = 8;
     private static final int FETCH_ROWS = 5_000;
@@ -32,15 +37,24 @@ final class Bank {
     private static final String UPDATE_TO = "UPDATE bank_account SET balance = ? WHERE id = ?";
 
     private final int accounts;
+    private final boolean hasHotAccount;
     private final int workers;
 
-    Bank(int accounts, int workers) {
+    Bank(int accounts, boolean hasHotAccount, int workers) {
         this.accounts = accounts;
+        this.hasHotAccount = hasHotAccount;
         this.workers = workers;
     }
 
     int accounts() {
         return accounts;
+    }
+
+    /// Draws the two accounts of a transfer.
+    Transfer drawTransfer(long id, long amount, RandomGenerator random) {
+        long target = hasHotAccount ? HOT_ACCOUNT : random.nextLong(accounts);
+        long source = (target + 1 + random.nextLong(accounts - 1)) % accounts;
+        return new Transfer(id, source, target, amount);
     }
 
     /// What all balances add up to, always.
@@ -97,25 +111,37 @@ final class Bank {
         return LongStream.range(1, regions).map(region -> region * accounts / regions);
     }
 
-    private static void split(Statement statement, String table, LongStream keys)
-            throws SQLException {
+    private void split(Statement statement, String table, LongStream keys) throws SQLException {
         String points = keys.mapToObj(key -> "(" + key + ")").collect(Collectors.joining(", "));
         if (!points.isEmpty()) {
             statement.execute("ALTER TABLE " + table + " SPLIT AT " + points);
         }
-        statement.execute("ALTER TABLE " + table + " SCATTER");
+        if (!hasHotAccount) {
+            statement.execute("ALTER TABLE " + table + " SCATTER");
+        }
     }
 
     /// Everything of a transfer but its COMMIT: the row in the ledger and both balances, reading and
-    /// writing the rows by turns or in one statement each.
+    /// writing the rows by turns or in one statement each. A hot account is changed last and without a
+    /// read, so that it stays locked as briefly as possible.
     void transfer(Connection connection, Transfer transfer, boolean readFirst) throws SQLException {
+        if (hasHotAccount) {
+            insert(connection, transfer);
+            transferWithoutRead(connection, transfer);
+            return;
+        }
         if (readFirst) {
             transferReadFirst(connection, transfer);
         } else {
-            update(connection, UPDATE_BY, -transfer.amount(), transfer.source());
-            update(connection, UPDATE_BY, transfer.amount(), transfer.target());
+            transferWithoutRead(connection, transfer);
         }
         insert(connection, transfer);
+    }
+
+    private static void transferWithoutRead(Connection connection, Transfer transfer)
+            throws SQLException {
+        update(connection, UPDATE_BY, -transfer.amount(), transfer.source());
+        update(connection, UPDATE_BY, transfer.amount(), transfer.target());
     }
 
     private void transferReadFirst(Connection connection, Transfer transfer) throws SQLException {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isolation of the transfers
 /// @param modes transaction modes; the workers are dealt out evenly among them
 /// @param fault a rule that the demo's own cluster breaks on purpose, as `--break` names it
+/// @param hotAccount whether every transfer pays into one account
 /// @param console whether a web page shows the run and inflicts outages on request
 public record BankConfig(
         List<String> urls,
@@ -25,6 +26,7 @@ public record BankConfig(
         List<TransactionMode> modes,
         @Nullable String fault,
         int accounts,
+        boolean hotAccount,
         int workers,
         boolean console) {
     private static final int NODES_MAX = 7;

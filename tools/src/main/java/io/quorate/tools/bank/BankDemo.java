@@ -49,7 +49,7 @@ public final class BankDemo {
         this.config = config;
         this.server = server;
         this.out = out;
-        bank = new Bank(config.accounts(), config.workers());
+        bank = new Bank(config.accounts(), config.hotAccount(), config.workers());
     }
 
     /// Starts what is to be started, runs, judges, and says whether the books balance.

@@ -63,9 +63,7 @@ final class TransferWorker implements Runnable {
 
     private Transfer nextTransfer() {
         ThreadLocalRandom random = ThreadLocalRandom.current();
-        long source = random.nextLong(bank.accounts());
-        long target = (source + 1 + random.nextLong(bank.accounts() - 1)) % bank.accounts();
-        return new Transfer(nextId++, source, target, 1 + random.nextLong(AMOUNT_MAX));
+        return bank.drawTransfer(nextId++, 1 + random.nextLong(AMOUNT_MAX), random);
     }
 
     /// Up to COMMIT every error means that the transfer did not happen; from then on only some do. The

@@ -42,6 +42,15 @@ final class BankDemoTest {
     }
 
     @Test
+    void booksBalanceWithAHotAccount() {
+        int status =
+                Tier.isLong()
+                        ? bank("--hot-account", "--seconds", "120", "--kill-every", "3")
+                        : bank("--hot-account", "--seconds", "10");
+        assertThat(status).as("%s", output).isEqualTo(BOOKS_BALANCE);
+    }
+
+    @Test
     @LongTier
     void booksBalanceAtSerializableUnderPausesAndPartitions() {
         int status =

@@ -105,6 +105,7 @@ final class SupervisedClusterTest {
                         List.of(BankConfig.TransactionMode.values()),
                         null,
                         100,
+                        false,
                         3,
                         false);
         StringWriter report = new StringWriter();
