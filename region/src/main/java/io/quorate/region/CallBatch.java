@@ -84,7 +84,7 @@ record CallBatch(RegionStore store, ReplicaContext context) {
 
         RegionReply execute(Deadline deadline) {
             try {
-                return store.execute(call, deadline.leftNanos());
+                return store.executePart(call, deadline.leftNanos());
             } catch (QuorateException error) {
                 return new RegionError.Undetermined();
             }

@@ -62,6 +62,7 @@ import io.quorate.region.replica.ProposalBatch;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
 import io.quorate.region.replica.ReplicaMetrics;
+import io.quorate.region.replica.WholeCommit;
 import io.quorate.region.replica.concurrency.InstallBarrier;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.RegionRecords;
@@ -352,6 +353,19 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
 
     @Override
     public RegionReply execute(RegionCall call, long timeoutNanos) {
+        return call.leaderDecides()
+                ? decided(List.of(call), List.of(executePart(call, timeoutNanos))).getFirst()
+                : executePart(call, timeoutNanos);
+    }
+
+    /// Decides the [WholeCommit] that the calls make up, if there is one, and returns their replies.
+    private List<RegionReply> decided(List<RegionCall> calls, List<RegionReply> replies) {
+        WholeCommit whole = WholeCommit.of(calls);
+        return whole == null ? replies : whole.decide(replies, this::receive);
+    }
+
+    /// Runs a call to one region, which may be part of a batch.
+    RegionReply executePart(RegionCall call, long timeoutNanos) {
         RegionRequest request = call.request();
         if (closed) {
             // A caller would wait for a busy store, but asks the other replicas after this.
@@ -382,8 +396,8 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
     @Override
     public List<RegionReply> executeAll(List<RegionCall> calls, long timeoutNanos) {
         try {
-            return new CallBatch(this, context)
-                    .run(calls, Math.min(timeoutNanos, options.requestTimeoutNanos()));
+            long usualNanos = Math.min(timeoutNanos, options.requestTimeoutNanos());
+            return decided(calls, new CallBatch(this, context).run(calls, usualNanos));
         } catch (InvariantBroken broken) {
             throw broken.fatal();
         }

@@ -92,7 +92,8 @@ public final class Transactions implements TransactionManager {
                         keepAlive,
                         holders,
                         new Committer(
-                                calls, resolver, detector, oracle, keepAlive, holders, copies),
+                                calls, resolver, detector, oracle, keepAlive, holders, copies,
+                                faults),
                         copies,
                         new RunningTransactions(env, oracle),
                         memory,

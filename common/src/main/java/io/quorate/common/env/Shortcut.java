@@ -38,5 +38,7 @@ public enum Shortcut {
     /// keys of its own.
     INLINE_VALUES,
     /// A row lock is granted on a version whose commit is in the log, but not yet applied.
-    PENDING_VERSION
+    PENDING_VERSION,
+    /// A leader that gets all prewrites of an async commit in one call decides it without a notice.
+    WHOLE_COMMIT
 }

@@ -26,6 +26,7 @@ public enum ClusterFeature {
     EXACT_LOCALES(8, "a database whose collations have exactly PostgreSQL's rules"),
     READER_LOCKS(8, "a schema change that relies on the locks of all its readers"),
     PENDING_VERSIONS(8, "a row lock on a version that is not yet durable"),
+    WHOLE_COMMITS(8, "an async commit that its leader decides"),
     ;
 
     private final int since;

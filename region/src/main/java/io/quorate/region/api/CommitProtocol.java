@@ -10,6 +10,6 @@ public enum CommitProtocol {
     /// As [#TWO_PHASE], and its reads are validated at that timestamp: a push makes it validate again.
     VALIDATED,
     /// The highest minimum commit timestamp of its locks, which nobody can push. Once all its keys are locked, only
-    /// its own coordinator may roll it back.
+    /// its own coordinator may roll it back, and only unless [the leader decides][RegionCall#leaderDecides].
     ASYNC
 }

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///     which its reply then names
 /// @param dependencies those of a [Prewrite] on its own keys; null if it has none. If one is lost,
 ///     the answer is [KeyError.PessimisticLockNotFound]
+/// @param leaderDecides a store that gets all prewrites of this async commit in one call may decide
+///     it. The sender then rolls back only if a key is missing
 public record RegionCall(
         RegionRequest request,
         boolean readsNewest,
@@ -36,16 +38,29 @@ public record RegionCall(
         @Added(4) @Nullable ByteSlice newKeys,
         @Added(5) boolean declinesLargeReply,
         @Added(6) boolean acceptsPending,
-        @Added(7) @Nullable List<Dependency> dependencies) {
+        @Added(7) @Nullable List<Dependency> dependencies,
+        @Added(8) boolean leaderDecides) {
     /// Within the timeout of any call and a lock's time to live, so neither has to allow for it.
     public static final long RENEWED_WAIT_MILLIS_MAX = 200;
 
     public RegionCall(RegionRequest request, boolean readsNewest, boolean drawsTimestamp) {
-        this(request, readsNewest, drawsTimestamp, false, false, false, null, false, false, null);
+        this(
+                request,
+                readsNewest,
+                drawsTimestamp,
+                false,
+                false,
+                false,
+                null,
+                false,
+                false,
+                null,
+                false);
     }
 
     public static RegionCall receipt(RegionRequest.Get get) {
-        return new RegionCall(get, false, false, true, false, false, null, false, false, null);
+        return new RegionCall(
+                get, false, false, true, false, false, null, false, false, null, false);
     }
 
     public static RegionCall lock(
@@ -63,7 +78,8 @@ public record RegionCall(
                 null,
                 false,
                 acceptsPending,
-                null);
+                null,
+                false);
     }
 
     public static RegionCall of(RegionRequest request) {
@@ -89,7 +105,8 @@ public record RegionCall(
                 newKeys,
                 false,
                 false,
-                dependencies.isEmpty() ? null : dependencies);
+                dependencies.isEmpty() ? null : dependencies,
+                false);
     }
 
     /// The call as it would be if the prewrite's coordinator had drawn the timestamp.
@@ -113,7 +130,8 @@ public record RegionCall(
                 newKeys,
                 declinesLargeReply,
                 acceptsPending,
-                dependencies);
+                dependencies,
+                leaderDecides);
     }
 
     public RegionCall decliningLargeReply() {
@@ -127,7 +145,23 @@ public record RegionCall(
                 newKeys,
                 true,
                 acceptsPending,
-                dependencies);
+                dependencies,
+                leaderDecides);
+    }
+
+    public RegionCall decidedByLeader() {
+        return new RegionCall(
+                request,
+                readsNewest,
+                drawsTimestamp,
+                readsReceipt,
+                skipsLocked,
+                renewsWait,
+                newKeys,
+                declinesLargeReply,
+                acceptsPending,
+                dependencies,
+                true);
     }
 
     public static Prewrite withForUpdate(Prewrite request, Timestamp forUpdate) {

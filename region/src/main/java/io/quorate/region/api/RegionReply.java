@@ -38,7 +38,8 @@ public sealed interface RegionReply permits RegionError, RegionReply.Answer {
     @Tag(13)
     record Exported(@Nullable KeyError error, VersionQuery.Result result) implements Answer {}
 
-    /// `committedAt` is set after one-phase commits only.
+    /// `committedAt` is set after a one-phase commit, and after an async one that
+    /// [the leader has decided][RegionCall#leaderDecides].
     @Tag(3)
     record Prewritten(
             @Nullable KeyError error, Timestamp minCommit, @Nullable Timestamp committedAt)

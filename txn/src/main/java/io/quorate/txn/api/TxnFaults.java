@@ -18,6 +18,8 @@ public record TxnFaults(boolean readLatest, boolean lostSecondary, Set<Rule> dis
         READ_ONLY_COMMIT_SETTLES,
         /// A rollback to a savepoint keeps the dependencies of the locks that it releases.
         SAVEPOINT_KEEPS_DEPENDENCIES,
+        /// A gateway rolls back a commit that its leader may have decided only if a key is missing.
+        WHOLE_COMMIT_IS_RECOVERED,
     }
 
     public TxnFaults(boolean readLatest, boolean lostSecondary) {

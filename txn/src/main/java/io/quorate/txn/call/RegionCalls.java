@@ -110,6 +110,22 @@ public final class RegionCalls {
         return null;
     }
 
+    /// Whether one node leads the regions of all these keys, according to the route cache.
+    public boolean haveOneLeader(List<ByteSlice> keys) {
+        RegionLocation route = null;
+        for (ByteSlice key : keys) {
+            if (route == null || !route.region().range().contains(key)) {
+                RegionLocation next = client.knownRoute(key);
+                NodeId leader = next == null ? null : next.leader();
+                if (leader == null || (route != null && !leader.equals(route.leader()))) {
+                    return false;
+                }
+                route = next;
+            }
+        }
+        return true;
+    }
+
     /// See [RegionClient#readNearby].
     public SendResult readNearby(ByteSlice key, Function<RegionHeader, RegionRequest> request) {
         return client.readNearby(key, TIMEOUT_NANOS, request);

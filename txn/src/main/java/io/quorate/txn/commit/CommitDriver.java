@@ -10,6 +10,7 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.Mutation;
@@ -22,12 +23,15 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionTask;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
+import io.quorate.txn.call.RegionCalls.Delivery;
 import io.quorate.txn.commit.CommitMachine.Step;
 import io.quorate.txn.internal.AgeLimit;
 import io.quorate.txn.lock.KeepAlive;
+import io.quorate.txn.lock.LockResolver;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -74,6 +78,8 @@ final class CommitDriver {
     private final Env env;
     private final TimestampOracle oracle;
     private final KeepAlive keepAlive;
+    private final LockResolver resolver;
+    private final TxnFaults faults;
     private final Prewriter prewriter;
     private final Validator validator;
     private final CommitPlan plan;
@@ -105,12 +111,19 @@ final class CommitDriver {
 
     private boolean mayHavePrewritten;
     private boolean isOnePhase;
+
+    /// Whether a call has permitted its leader to decide the commit.
+    private boolean mayLeaderDecide;
+
+    private boolean isDecidedByLeader;
     private int unanswered;
 
     CommitDriver(
             RegionCalls calls,
             TimestampOracle oracle,
             KeepAlive keepAlive,
+            LockResolver resolver,
+            TxnFaults faults,
             Prewriter prewriter,
             Validator validator,
             CommitPlan plan) {
@@ -119,6 +132,8 @@ final class CommitDriver {
         this.env = calls.env();
         this.oracle = oracle;
         this.keepAlive = keepAlive;
+        this.resolver = resolver;
+        this.faults = faults;
         this.prewriter = prewriter;
         this.plan = plan;
         this.firstBatches = batches(plan.mutations());
@@ -225,6 +240,11 @@ final class CommitDriver {
         return isOnePhase;
     }
 
+    /// After an async commit: whether its leader knows the outcome without a notice.
+    boolean isDecidedByLeader() {
+        return isDecidedByLeader;
+    }
+
     CommitProtocol protocol() {
         return machine.protocol();
     }
@@ -241,7 +261,8 @@ final class CommitDriver {
     private void prewriteAtOnce() {
         rounds++;
         switch (prewriter.prewrite(List.copyOf(plan.mutations()), true, CommitProtocol.TWO_PHASE)) {
-            case PrewriteResult.Committed(Timestamp commit) -> {
+            case PrewriteResult.Committed(Timestamp commit) -> machine.foundCommitted(commit);
+            case PrewriteResult.Decided(Timestamp commit) -> {
                 isOnePhase = true;
                 machine.foundCommitted(commit);
             }
@@ -291,6 +312,11 @@ final class CommitDriver {
                     machine.foundCommitted(commit);
                     return;
                 }
+                case PrewriteResult.Decided(Timestamp commit) -> {
+                    isDecidedByLeader = true;
+                    machine.foundCommitted(commit);
+                    return;
+                }
                 case PrewriteResult.Refused(AbortReason reason) ->
                         refusal = moreDefinite(refusal, reason);
                 case PrewriteResult.Unanswered(String why) ->
@@ -318,11 +344,24 @@ final class CommitDriver {
     }
 
     private List<PrewriteResult> prewriteByNode() {
+        boolean isWhole = isWhole();
+        mayLeaderDecide |= isWhole;
         List<Batch> batches = new ArrayList<>(open.size());
         for (List<Mutation> mutations : open) {
-            batches.add(new Batch(mutations));
+            batches.add(new Batch(mutations, isWhole));
         }
         return calls.callAll("prewrite", batches);
+    }
+
+    /// Whether all prewrites of an async commit are about to go to one node, which may then decide it.
+    /// That node checks that it has got them all.
+    private boolean isWhole() {
+        return machine.protocol() == CommitProtocol.ASYNC
+                && maybeLocked.isEmpty()
+                && ClusterFeature.WHOLE_COMMITS.isActive(env)
+                && calls.haveOneLeader(plan.keys())
+                && env.allows(Shortcut.COMMIT_NOTICE)
+                && env.allows(Shortcut.WHOLE_COMMIT);
     }
 
     private List<PrewriteResult> prewritePages() {
@@ -342,7 +381,7 @@ final class CommitDriver {
         if (prewriter.isGivenUp()) {
             return new PrewriteResult.GivenUp();
         }
-        Batch batch = new Batch(view);
+        Batch batch = new Batch(view, false);
         return batch.run(() -> calls.call(batch.key(), RegionCalls.TIMEOUT_NANOS, batch::call));
     }
 
@@ -352,9 +391,12 @@ final class CommitDriver {
         private final CommitProtocol protocol = machine.protocol();
         private final Function<RegionHeader, RegionCall> firstTry;
 
-        Batch(List<Mutation> view) {
+        /// @param isWhole whether its first try permits the leader to decide the commit
+        Batch(List<Mutation> view, boolean isWhole) {
             mutations = List.copyOf(view);
-            firstTry = prewriter.request(mutations, false, protocol, 0);
+            Function<RegionHeader, RegionCall> request =
+                    prewriter.request(mutations, false, protocol, 0);
+            firstTry = isWhole ? request.andThen(RegionCall::decidedByLeader) : request;
         }
 
         @Override
@@ -407,7 +449,10 @@ final class CommitDriver {
     /// Whether a prewrite with that result left locks, or may yet do so.
     private static boolean mayLock(PrewriteResult result) {
         return switch (result) {
-            case PrewriteResult.Done _, PrewriteResult.Committed _, PrewriteResult.Unanswered _ ->
+            case PrewriteResult.Done _,
+                    PrewriteResult.Committed _,
+                    PrewriteResult.Decided _,
+                    PrewriteResult.Unanswered _ ->
                     true;
             // A store of this node throws its failures, at any point of the request.
             case PrewriteResult.Refused(AbortReason.Failed(QuorateException error)) ->
@@ -498,33 +543,46 @@ final class CommitDriver {
         long deadline = env.clock().nanos() + ENDING_NANOS;
         String why = "no answer";
         while (env.clock().nanos() < deadline) {
-            SendResult sent =
-                    calls.send(
-                            plan.primary(),
-                            Math.max(1, deadline - env.clock().nanos()),
-                            header ->
-                                    new RegionRequest.Rollback(
-                                            header, List.of(plan.primary()), plan.start(), true));
-            switch (sent) {
-                case SendResult.Answered(Answer answer) -> {
-                    KeyError error = RegionCalls.as(RegionReply.Done.class, answer).error();
-                    if (error instanceof KeyError.Committed(Timestamp at)) {
+            Delivery rollback =
+                    mayLeaderDecide && faults.keeps(TxnFaults.Rule.WHOLE_COMMIT_IS_RECOVERED)
+                            ? resolver.rollBackIfIncomplete(plan.primary(), plan.start())
+                            : rollBackPrimary(Math.max(1, deadline - env.clock().nanos()));
+            switch (rollback) {
+                case Delivery.Done() -> machine.primaryEnded();
+                case Delivery.Refused(KeyError.Committed(Timestamp at)) ->
                         machine.foundCommitted(at);
-                    } else if (error instanceof KeyError.TooOld) {
+                case Delivery.Refused(KeyError.TooOld _) ->
                         machine.endUnanswered("what became of it is not kept any more");
-                    } else {
-                        Check.that(error == null, "a rollback is refused by a commit only");
-                        machine.primaryEnded();
-                    }
-                    return;
+                case Delivery.Refused _ ->
+                        throw Check.unreachable("a rollback is refused by a commit only");
+                case Delivery.Unanswered(String reason) -> {
+                    why = reason;
+                    backoff.pause(deadline - env.clock().nanos());
+                    continue;
                 }
-                case SendResult.Regroup() -> why = "its region is being split";
-                case SendResult.Unavailable(String reason) -> why = reason;
-                case SendResult.Unknown(String reason) -> why = reason;
             }
-            backoff.pause(deadline - env.clock().nanos());
+            return;
         }
         machine.endUnanswered(why);
+    }
+
+    private Delivery rollBackPrimary(long timeoutNanos) {
+        SendResult sent =
+                calls.send(
+                        plan.primary(),
+                        timeoutNanos,
+                        header ->
+                                new RegionRequest.Rollback(
+                                        header, List.of(plan.primary()), plan.start(), true));
+        return switch (sent) {
+            case SendResult.Answered(Answer answer) -> {
+                KeyError error = RegionCalls.as(RegionReply.Done.class, answer).error();
+                yield error == null ? new Delivery.Done() : new Delivery.Refused(error);
+            }
+            case SendResult.Regroup() -> new Delivery.Unanswered("its region is being split");
+            case SendResult.Unavailable(String why) -> new Delivery.Unanswered(why);
+            case SendResult.Unknown(String why) -> new Delivery.Unanswered(why);
+        };
     }
 
     private List<List<Mutation>> batches(List<Mutation> mutations) {

@@ -88,7 +88,8 @@ public final class CommitMachine {
         record CommitPrimary(Timestamp commit) implements Step {}
 
         /// Ask the primary for the outcome by ending the transaction there: as its owner we need not
-        /// wait for its time to run out.
+        /// wait for its time to run out. A commit that its leader may have decided is ended only if
+        /// a key is missing.
         record EndPrimary() implements Step {}
 
         record Finish(CommitOutcome outcome) implements Step {}

@@ -14,6 +14,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.RegionCalls.Delivery;
@@ -51,6 +52,7 @@ public final class Committer {
     private final KeepAlive keepAlive;
     private final LockHolders holders;
     private final ReferenceCopies copies;
+    private final TxnFaults faults;
     private final LongAdder committed;
     private final LongAdder committedAtOnce;
     private final LongAdder committedAsync;
@@ -67,7 +69,8 @@ public final class Committer {
             TimestampOracle oracle,
             KeepAlive keepAlive,
             LockHolders holders,
-            ReferenceCopies copies) {
+            ReferenceCopies copies,
+            TxnFaults faults) {
         this.calls = calls;
         this.env = calls.env();
         this.resolver = resolver;
@@ -76,6 +79,7 @@ public final class Committer {
         this.keepAlive = keepAlive;
         this.holders = holders;
         this.copies = copies;
+        this.faults = faults;
         this.committed = env.metrics().counter("quorate_txn_committed_total");
         this.committedAtOnce = env.metrics().counter("quorate_txn_committed_at_once_total");
         this.committedAsync = env.metrics().counter("quorate_txn_committed_async_total");
@@ -94,6 +98,8 @@ public final class Committer {
                         calls,
                         oracle,
                         keepAlive,
+                        resolver,
+                        faults,
                         prewriter,
                         new Validator(
                                 calls,
@@ -229,7 +235,8 @@ public final class Committer {
         }
         if (driver.protocol() == CommitProtocol.ASYNC) {
             resolver.committed(plan.start(), commit);
-            if (calls.sendCommitNotices(plan.start(), commit, plan.keys())) {
+            if (driver.isDecidedByLeader()
+                    || calls.sendCommitNotices(plan.start(), commit, plan.keys())) {
                 return;
             }
         }

@@ -9,6 +9,9 @@ sealed interface PrewriteResult {
     /// The whole transaction is committed.
     record Committed(Timestamp commit) implements PrewriteResult {}
 
+    /// The leader of all keys has committed the transaction, and needs no notice.
+    record Decided(Timestamp commit) implements PrewriteResult {}
+
     record Refused(AbortReason reason) implements PrewriteResult {}
 
     record Regroup() implements PrewriteResult {}

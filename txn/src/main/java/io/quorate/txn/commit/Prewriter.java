@@ -205,7 +205,7 @@ final class Prewriter {
             case null ->
                     answer.committedAt() == null
                             ? new PrewriteResult.Done(answer.minCommit())
-                            : new PrewriteResult.Committed(answer.committedAt());
+                            : new PrewriteResult.Decided(answer.committedAt());
             case KeyError.Locked(LockInfo lock) -> {
                 Check.that(!lock.start().equals(plan.start()), "no own lock is in the way");
                 if (mutations.stream()

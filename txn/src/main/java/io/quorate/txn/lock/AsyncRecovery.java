@@ -27,6 +27,7 @@ import java.util.function.Supplier;
 ///
 /// Nobody acts on a verdict before the primary has its record. That lets a coordinator that missed an answer, and has
 /// told its client nothing yet, roll the primary back as in two-phase commit: whichever comes first there is the outcome.
+/// A coordinator that has permitted its leader to decide the commit runs this recovery instead.
 record AsyncRecovery(RegionCalls calls) {
     StatusAnswer decide(TxnStatus.Async status, Timestamp caller, Timestamp now) {
         LockInfo primary = status.lock();

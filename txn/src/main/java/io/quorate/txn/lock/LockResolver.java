@@ -129,10 +129,25 @@ public final class LockResolver {
 
     /// Decides a transaction as if its locks had expired, which is safe at any time. For the node on whose behalf it runs.
     public TransactionManager.Outcome forceOutcome(ByteSlice primary, Timestamp start) {
-        return outcomeOf(
-                primary,
-                askPrimary(
-                        new Question(primary, start, Timestamp.ZERO, Timestamp.MAX, true, false)));
+        return outcomeOf(primary, askAsIfExpired(primary, start));
+    }
+
+    /// Rolls back an async commit for its coordinator if a key is not prewritten, and commits it
+    /// otherwise. The result is that of a rollback of its primary.
+    public Delivery rollBackIfIncomplete(ByteSlice primary, Timestamp start) {
+        return switch (askAsIfExpired(primary, start)) {
+            case StatusAnswer.Decided(Decision.Committed(Timestamp commit)) ->
+                    new Delivery.Refused(new KeyError.Committed(commit));
+            case StatusAnswer.Decided(Decision.RolledBack()) -> new Delivery.Done();
+            case StatusAnswer.Forgotten() -> new Delivery.Refused(new KeyError.TooOld(start));
+            case StatusAnswer.Unreachable(String why) -> new Delivery.Unanswered(why);
+            case StatusAnswer.Live _, StatusAnswer.PessimisticLockGone _ ->
+                    new Delivery.Unanswered("it is not decided yet");
+        };
+    }
+
+    private StatusAnswer askAsIfExpired(ByteSlice primary, Timestamp start) {
+        return askPrimary(new Question(primary, start, Timestamp.ZERO, Timestamp.MAX, true, false));
     }
 
     private static TransactionManager.Outcome outcomeOf(ByteSlice primary, StatusAnswer asked) {

@@ -137,6 +137,7 @@ class NoticeBudgetsTest {
     }
 
     /// As pgbench's `tpcb-like` on three nodes: a row in each of four tables, with every choice of their leaders.
+    /// The three choices with one leader need no notice.
     @Test
     void noticesPerSpreadTransaction() {
         int tables = 4;
@@ -166,7 +167,7 @@ class NoticeBudgetsTest {
                 }
             });
 
-            assertThat((double) sent.size() / choices).isBetween(1.6, 1.61);
+            assertThat((double) sent.size() / choices).isBetween(1.58, 1.59);
         }
     }
 

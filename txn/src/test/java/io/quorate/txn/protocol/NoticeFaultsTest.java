@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Decisions that are not logged yet, when notices, leaders and entries are lost.
@@ -34,6 +36,11 @@ class NoticeFaultsTest {
     private static final ByteSlice HOT = key(1, "warm");
 
     private final OneLeader cluster = new OneLeader(1, 1, 1, true);
+
+    @BeforeEach
+    void sendNotices() {
+        cluster.world.decline(Shortcut.WHOLE_COMMIT);
+    }
 
     @AfterEach
     void close() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Shortcut;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.tso.api.Timestamp;
@@ -25,6 +26,9 @@ class NoticeMergeTest {
     @ValueSource(booleans = {false, true})
     void noIncrementIsLost(boolean losesNotices) {
         try (ProtocolWorld cluster = new ProtocolWorld(1)) {
+            if (losesNotices) {
+                cluster.world.decline(Shortcut.WHOLE_COMMIT);
+            }
             cluster.world
                     .network()
                     .loseMessages(message -> losesNotices && message instanceof CommitNotice);

@@ -32,6 +32,7 @@ class NoticeModelTest {
     @ValueSource(
             strings = {
                 "NOTICE_WITHOUT_ALL_ANSWERS",
+                "WHOLE_COMMIT_ROLLED_BACK",
                 "WRITE_WITHOUT_DECISION",
                 "WRITE_OVERTAKES_CARRIER",
                 "DECISION_FORGOTTEN_WHEN_PROPOSED",

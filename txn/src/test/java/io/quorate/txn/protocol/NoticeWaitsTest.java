@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Shortcut;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.tso.api.Timestamp;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +32,11 @@ class NoticeWaitsTest {
     private static final ByteSlice HOT = key(0, "warm");
 
     private final OneLeader cluster = new OneLeader(1, 1, 1, true);
+
+    @BeforeEach
+    void sendNotices() {
+        cluster.world.decline(Shortcut.WHOLE_COMMIT);
+    }
 
     @AfterEach
     void close() {

@@ -4,6 +4,7 @@ import static io.quorate.txn.protocol.ProtocolWorld.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
@@ -33,6 +34,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -52,6 +54,12 @@ final class OneLeader implements AutoCloseable {
     final Env env;
     final RegionRouter router;
     final Transactions transactions;
+
+    /// The rules that the gateway breaks.
+    final Set<TxnFaults.Rule> disabled = EnumSet.noneOf(TxnFaults.Rule.class);
+
+    /// The cluster version that a remote gateway knows of.
+    int clusterVersion = VersionRange.SUPPORTED.newest();
 
     /// The services of the gateway's calls to regions on other nodes.
     final List<String> calls = new ArrayList<>();
@@ -84,7 +92,13 @@ final class OneLeader implements AutoCloseable {
             env = stores.node(LEADER).env();
             router = stores.node(LEADER).router();
         }
-        transactions = new Transactions(env, stores.oracle(), router, env::node, TxnFaults.NONE);
+        transactions =
+                new Transactions(
+                        env,
+                        stores.oracle(),
+                        router,
+                        env::node,
+                        new TxnFaults(false, false, disabled));
         run(() -> {
             moveLeader(router, 0, LEADER);
             for (int region = 1; region < regions; region++) {
@@ -270,6 +284,7 @@ final class OneLeader implements AutoCloseable {
                 (_, method, arguments) ->
                         switch (method.getName()) {
                             case "network" -> network;
+                            case "clusterVersion" -> clusterVersion;
                             default -> method.invoke(machine, arguments);
                         });
     }

@@ -75,14 +75,28 @@ active [2] proctype prewrite() {
     }
 }
 
-/* The coordinator may die between any two messages, which is the same as losing the rest. */
+inline decide() {
+    atomic { minCommit[PRIMARY] > 0 && minCommit[HOT] > 0 ->
+        observe(highestMinCommit);
+        notice[PRIMARY] = outcome;
+        notice[HOT] = outcome
+    }
+}
+
+#ifdef FAULT_WHOLE_COMMIT_ROLLED_BACK
+/* A leader decides although the coordinator may still roll back. */
+active proctype wholeLeader() {
+    decide()
+}
+#endif
+
+/*
+ * The coordinator may die between any two messages, which is the same as losing the rest. For a whole commit, its leader
+ * takes the first choice, and the coordinator runs the recovery below in place of the second.
+ */
 active proctype coordinator() {
     if
-    :: atomic { minCommit[PRIMARY] > 0 && minCommit[HOT] > 0 ->
-            observe(highestMinCommit);
-            notice[PRIMARY] = outcome;
-            notice[HOT] = outcome
-        }
+    :: decide()
     :: skip -> /* It missed an answer, and tries to roll back. */
 #ifdef FAULT_NOTICE_WITHOUT_ALL_ANSWERS
         notice[HOT] = minCommit[HOT];

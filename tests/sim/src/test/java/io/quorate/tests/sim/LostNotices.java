@@ -2,6 +2,7 @@ package io.quorate.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.env.Shortcut;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
@@ -32,7 +33,9 @@ public final class LostNotices {
         return new LostNotices(world, () -> isChosen(world.seed()) && random.chance(share));
     }
 
+    /// Loses every notice, and has commits with one leader depend on a notice too.
     public static LostNotices all(SimWorld world) {
+        world.decline(Shortcut.WHOLE_COMMIT);
         return new LostNotices(world, () -> true);
     }
 
