@@ -32,6 +32,10 @@ public interface RaftGroup {
     /// As [#isReadable], for background work, which does not count as load on the group.
     boolean isReadableInBackground();
 
+    /// Whether nobody else led when this was asked. Unlike after [#isReadable], committed entries may
+    /// not be applied yet, so the caller has to know what they do.
+    boolean hasLease();
+
     /// The lease of this replica, which may have lapsed; null if it has none.
     @Nullable LeaderLease lease();
 

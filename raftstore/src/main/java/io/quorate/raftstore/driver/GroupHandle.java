@@ -83,7 +83,7 @@ public final class GroupHandle implements LocalGroup {
     public Promise<ProposeResult> propose(long expectedTerm, ByteSlice data) {
         Check.that(!data.isEmpty(), "an empty entry is the leader's own");
         Promise<ProposeResult> promise = new Promise<>();
-        loop.post(new LoopEvent.Proposed(replica, expectedTerm, data, promise));
+        loop.post(new LoopEvent.Proposed(replica, expectedTerm, data, promise, () -> {}));
         if (loop.isStopped()) {
             promise.complete(new ProposeResult.NotLeader(null));
         }
@@ -116,9 +116,19 @@ public final class GroupHandle implements LocalGroup {
     /// of an entry, hence the second half.
     @Override
     public boolean isReadable() {
+        countRead();
+        return isReadableInBackground();
+    }
+
+    @Override
+    public boolean hasLease() {
+        countRead();
+        return holdsLease();
+    }
+
+    private void countRead() {
         reads.increment();
         requests.mark(id());
-        return isReadableInBackground();
     }
 
     @Override

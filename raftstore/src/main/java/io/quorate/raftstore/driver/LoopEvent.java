@@ -24,7 +24,11 @@ public sealed interface LoopEvent {
     record Opened(Replica replica) implements LoopEvent {}
 
     record Proposed(
-            Replica replica, long expectedTerm, ByteSlice data, Promise<ProposeResult> promise)
+            Replica replica,
+            long expectedTerm,
+            ByteSlice data,
+            Promise<ProposeResult> promise,
+            Runnable onAppended)
             implements LoopEvent {}
 
     /// A loop's share of a batch of proposals.

@@ -37,7 +37,11 @@ final class ProposalGate {
             shares.computeIfAbsent(replica.loop(), _ -> new ArrayList<>())
                     .add(
                             new LoopEvent.Proposed(
-                                    replica, each.expectedTerm(), each.data(), each.result()));
+                                    replica,
+                                    each.expectedTerm(),
+                                    each.data(),
+                                    each.result(),
+                                    each.onAppended()));
         }
         if (shares.size() <= 1 || enter(shares)) {
             post(shares);

@@ -106,6 +106,7 @@ final class Proposer {
                 long index = firstIndex;
                 for (LoopEvent.Proposed proposal : together) {
                     pending.add(index, term, proposal.promise());
+                    proposal.onAppended().run();
                     index++;
                 }
             }

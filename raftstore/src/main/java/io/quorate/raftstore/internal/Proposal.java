@@ -6,5 +6,17 @@ import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 
 /// The arguments of one [RaftGroup#propose], and the promise of its result.
+///
+/// @param onAppended runs when the Raft core has appended the entry, which from then on can be lost
+///     only with the term. It runs on the group's loop, and must not block
 public record Proposal(
-        RaftGroup group, long expectedTerm, ByteSlice data, Promise<ProposeResult> result) {}
+        RaftGroup group,
+        long expectedTerm,
+        ByteSlice data,
+        Promise<ProposeResult> result,
+        Runnable onAppended) {
+    public Proposal(
+            RaftGroup group, long expectedTerm, ByteSlice data, Promise<ProposeResult> result) {
+        this(group, expectedTerm, data, result, () -> {});
+    }
+}

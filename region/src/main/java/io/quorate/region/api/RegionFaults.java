@@ -28,7 +28,17 @@ public record RegionFaults(boolean skipLockCheck, Set<Rule> disabled) {
         FOLLOWER_WAITS_FOR_READ_INDEX,
         VALIDATION_ON_LEADER,
         /// A prewrite looks for the commit records of its dependencies, and not only above its floors.
-        PREWRITE_CHECKS_DEPENDENCIES
+        PREWRITE_CHECKS_DEPENDENCIES,
+        /// An entry keeps its latches and row locks until the Raft core has appended it.
+        RELEASE_WAITS_FOR_APPEND,
+        /// An entry that a split or a merge may void keeps them until it is applied.
+        RELEASE_STOPS_AT_SPLIT,
+        /// So does an entry that a new safe point may void.
+        RELEASE_STOPS_AT_COLLECT,
+        /// Readers know of all pending commits of a key, and not only of the last.
+        KEY_KEEPS_ALL_PUBLICATIONS,
+        /// Garbage collection does not take a region with pending entries for idle.
+        IDLE_REGION_HAS_NO_TAIL
     }
 
     public RegionFaults(boolean skipLockCheck) {

@@ -12,6 +12,7 @@ import io.quorate.region.api.RegionRequest.PessimisticLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.Version;
+import io.quorate.region.format.WriteRecord;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.MvccReader;
@@ -53,6 +54,12 @@ public final class PessimisticLockCommand implements WriteCommand {
     @Override
     public Timestamp earlyAnswerAsOf() {
         return new Timestamp(request.forUpdate().value() & ~1L);
+    }
+
+    @Override
+    public boolean mayAnswerAhead(MvccReader reader, RegionReply.Answer reply) {
+        return reply.error() == null
+                && request.keys().stream().allMatch(key -> pendingConflict(reader, key) == null);
     }
 
     @Override
@@ -100,7 +107,10 @@ public final class PessimisticLockCommand implements WriteCommand {
                 writes.changeLock(locks, lockFor(lock, forUpdate));
             }
             if (request.returnValues()) {
-                ByteSlice value = reader.newestValue(key);
+                ByteSlice value =
+                        request.mode() == RowLock.KEY_SHARE && pendingConflict(reader, key) == null
+                                ? reader.durableValue(key)
+                                : reader.newestValue(key);
                 values.add(value);
                 replyBytes += value == null ? 0 : value.length();
             }
@@ -108,6 +118,23 @@ public final class PessimisticLockCommand implements WriteCommand {
         return duplicate != null
                 ? Outcome.unchanged(Locked.refused(duplicate))
                 : writes.with(new Locked(null, values, forUpdate));
+    }
+
+    /// Returns the key's last pending version on which a grant depends; null if there is none.
+    /// KEY SHARE passes the update of a row that also exists durably.
+    private @Nullable Version pendingConflict(MvccReader reader, ByteSlice key) {
+        boolean hasPut = false;
+        for (Version version : reader.pendingVersions(key).reversed()) {
+            WriteRecord record = version.record();
+            boolean isPut = record.kind() == WriteRecord.Kind.PUT;
+            if (record.mode().conflictsWith(request.mode())
+                    || record.kind() == WriteRecord.Kind.DELETE
+                    || (isPut && !hasPut && reader.durableValue(key) == null)) {
+                return version;
+            }
+            hasPut |= isPut;
+        }
+        return null;
     }
 
     private Timestamp forUpdate(MvccReader reader) {

@@ -76,6 +76,37 @@ public final class PrewriteCommand implements WriteCommand {
         return keys;
     }
 
+    /// Returns the keys whose values a request changes, and so leaves out those that it only locks.
+    public static List<ByteSlice> changedKeysOf(Prewrite request) {
+        List<ByteSlice> keys = new ArrayList<>(request.mutations().size());
+        for (Mutation mutation : request.mutations()) {
+            if (mutation.kind() != LockKind.LOCK) {
+                keys.add(mutation.key());
+            }
+        }
+        return keys;
+    }
+
+    @Override
+    public @Nullable LockInfo lockOn(ByteSlice key) {
+        for (Mutation mutation : request.mutations()) {
+            if (mutation.key().equals(key)) {
+                return new LockInfo(
+                        key,
+                        LockKind.PESSIMISTIC,
+                        request.start(),
+                        request.primary(),
+                        request.ttlMillis(),
+                        request.forUpdate(),
+                        new Timestamp(request.start().value() + 1),
+                        mutation.mode(),
+                        CommitProtocol.TWO_PHASE,
+                        List.of());
+            }
+        }
+        return null;
+    }
+
     @Override
     public Timestamp opensFor() {
         return request.start();

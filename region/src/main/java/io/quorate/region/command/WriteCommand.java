@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.MvccReader;
@@ -47,6 +48,19 @@ public interface WriteCommand {
     /// writes is durable: as of when the answer holds. Whoever builds on it checks at commit that
     /// nobody wrote since then. Null where the answer waits.
     default @Nullable Timestamp earlyAnswerAsOf() {
+        return null;
+    }
+
+    /// Whether a reply may be sent before the pending entries of its keys are applied, because it
+    /// also holds without them. A reply that waits for the command's own entry is not asked about.
+    ///
+    /// @param reader with which the command was evaluated
+    default boolean mayAnswerAhead(MvccReader reader, RegionReply.Answer reply) {
+        return false;
+    }
+
+    /// Returns the row lock under which it prewrites or commits a key; null if it does neither.
+    default @Nullable LockInfo lockOn(ByteSlice key) {
         return null;
     }
 

@@ -25,7 +25,7 @@ import java.util.Objects;
 /// | Source | Why it cannot |
 /// |---|---|
 /// | A later command of this leader | The store's safe point is raised first, and refuses it |
-/// | A command under way | It holds latches until its entry is applied, and the region has none |
+/// | A command under way | It holds latches, or its entry is in the log's tail, and the region has neither |
 /// | Another leader, now or before | This one has its lease, and has applied all that is committed |
 /// | A later leader, also of a part after a split | It learns the stored safe point first |
 /// | The leader of a merge's target | It draws a timestamp after the freeze, and this region is not frozen |

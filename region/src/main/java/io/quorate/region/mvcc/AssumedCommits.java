@@ -2,6 +2,7 @@ package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.Version;
 import io.quorate.region.format.VersionKey;
@@ -16,13 +17,30 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The commits that an [MvccReader] shows on top of its snapshot. For one thread.
+/// The writes that an [MvccReader] shows on top of its snapshot: those of the log's tail, and then
+/// the commits of decided locks. The snapshot may already have the first of them. For one thread.
 final class AssumedCommits {
-    /// By user key: the writes to LOCK and WRITE, in order.
+    /// By user key: the writes to all families, in order.
     private final Map<ByteSlice, List<EngineBatch.Write>> writes = new HashMap<>();
 
-    void add(ByteSlice key, EngineBatch commit) {
-        writes.computeIfAbsent(key, _ -> new ArrayList<>(2)).addAll(commit.writes());
+    void add(ByteSlice key, List<EngineBatch.Write> later) {
+        writes.computeIfAbsent(key, _ -> new ArrayList<>(2)).addAll(later);
+    }
+
+    boolean hasAnyIn(KeyRange range) {
+        return writes.keySet().stream().anyMatch(range::contains);
+    }
+
+    /// Returns the value that a transaction puts into DEFAULT here; null if there is none.
+    @Nullable ByteSlice value(ByteSlice key, Timestamp start) {
+        for (EngineBatch.Write write : of(key)) {
+            if (write.family() == Family.DEFAULT
+                    && write.value() != null
+                    && VersionKey.timestamp(write.key()).equals(start)) {
+                return write.value();
+            }
+        }
+        return null;
     }
 
     boolean has(ByteSlice key) {
@@ -59,20 +77,36 @@ final class AssumedCommits {
 
     /// The [entry][NewestSection] of the key's newest PUT or DELETE up to a timestamp.
     ///
-    /// @param stored the snapshot's answer, which is returned unless there is a newer change here
-    @Nullable ByteSlice changeAt(ByteSlice key, Timestamp at, @Nullable ByteSlice stored) {
-        ByteSlice newest = stored;
+    /// @param stored the snapshot's answer, which is returned unless a change here is as new
+    /// @param counts selects the changes here, by their encoded records
+    @Nullable ByteSlice changeAt(
+            ByteSlice key, Timestamp at, @Nullable ByteSlice stored, Predicate<ByteSlice> counts) {
+        Timestamp newestAt = stored == null ? Timestamp.ZERO : NewestSection.commit(stored);
+        ByteSlice newest = stored == null ? null : NewestSection.record(stored);
+        boolean isStored = true;
         for (EngineBatch.Write write : of(key)) {
             ByteSlice record = write.value();
             if (write.family() == Family.WRITE && record != null && WriteRecord.isChange(record)) {
                 Timestamp commit = VersionKey.timestamp(write.key());
-                if (!commit.isAfter(at)
-                        && (newest == null || commit.isAfter(NewestSection.commit(newest)))) {
-                    newest = NewestSection.entry(commit, record);
+                if (!commit.isAfter(at) && !commit.isBefore(newestAt) && counts.test(record)) {
+                    newest =
+                            newest != null && commit.equals(newestAt)
+                                    ? rewritten(newest, record)
+                                    : record;
+                    newestAt = commit;
+                    isStored = false;
                 }
             }
         }
-        return newest;
+        return isStored || newest == null ? stored : NewestSection.entry(newestAt, newest);
+    }
+
+    /// Combines two forms of one record. The later form may have more sharers, and the earlier one
+    /// may have the value, which has then left DEFAULT.
+    private static ByteSlice rewritten(ByteSlice earlier, ByteSlice later) {
+        return WriteRecord.refersToValue(later) && !WriteRecord.refersToValue(earlier)
+                ? WriteRecord.decode(later).withValue(WriteRecord.inlineValue(earlier, 0)).encode()
+                : later;
     }
 
     /// Unlike `List.of()`, the empty list of `Collections` allocates no iterator.

@@ -11,14 +11,13 @@ import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.NewestSection;
-import io.quorate.region.layout.VersionSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Completes a command's writes with what each replica would otherwise read to apply them: the
 /// versions that they replace, and the values that their prewrites left in DEFAULT. The keys must
-/// stay latched until the log entry is applied.
+/// stay latched until the log entry is applied, or is in the tail that later commands read.
 ///
 /// One store may keep a value inside its record while another has it in DEFAULT. So a carried
 /// version has every value inside that [may be there][ShortValue#mayBeInEitherPlace].
@@ -30,7 +29,6 @@ public final class LoggedWrites {
     private static final int REPEATED_VALUES_MAX = 256;
 
     private final MvccReader reader;
-    private final VersionSnapshot snapshot;
     private final boolean isBulk;
     private final EngineBatch writes = new EngineBatch();
     private final List<@Nullable ByteSlice> replaced = new ArrayList<>();
@@ -39,7 +37,6 @@ public final class LoggedWrites {
     /// @param reader with which the command was evaluated
     public LoggedWrites(EngineBatch command, MvccReader reader) {
         this.reader = reader;
-        snapshot = reader.snapshot();
         isBulk = Priority.current().isBulk() || hasManyValues(command);
         for (Write write : command.writes()) {
             Cancellation.step();
@@ -140,7 +137,7 @@ public final class LoggedWrites {
     }
 
     private ByteSlice read(ByteSlice key, WriteRecord put) {
-        ByteSlice value = Check.present(snapshot.value(key, put), "a PUT has a value");
+        ByteSlice value = Check.present(reader.value(key, put), "a PUT has a value");
         carriedBytes += value.length();
         return value;
     }

@@ -50,6 +50,8 @@ public final class MvccReader implements AutoCloseable {
     private final Retention retention;
     private final @Nullable HeldLocks held;
     private final AssumedCommits assumed = new AssumedCommits();
+    private PendingWrites pending = PendingWrites.NONE;
+    private DecidedLocks decided = DecidedLocks.NONE;
 
     /// The version keys of the command's changes of new keys, in the order of its writes. They are
     /// not user keys, since one log entry may both delete a key and write it as a new one.
@@ -147,9 +149,53 @@ public final class MvccReader implements AutoCloseable {
         }
     }
 
+    /// Shows the writes of the log's tail as if they were in the snapshot. Call it before [#assume].
+    ///
+    /// @param decidedLocks their commits are durable, even if their records are only in the tail
+    public void assumeTail(PendingWrites tail, DecidedLocks decidedLocks) {
+        pending = tail;
+        decided = decidedLocks;
+        tail.byKey()
+                .forEach((key, entries) ->
+                        entries.forEach(entry -> assumed.add(key, entry.writesOf(key))));
+    }
+
+    /// Returns the key's commit and rollback records that a new leader may lack, in the order of the log.
+    public List<Version> pendingVersions(ByteSlice key) {
+        List<Version> versions = new ArrayList<>(0);
+        for (PendingEntry entry : pending.of(key)) {
+            for (EngineBatch.Write write : entry.writesOf(key)) {
+                ByteSlice bytes = write.value();
+                if (write.family() == Family.WRITE && bytes != null) {
+                    WriteRecord record = WriteRecord.decode(bytes);
+                    if (!isDecided(key, record.start())
+                            || !record.sharers().stream().allMatch(each -> isDecided(key, each))) {
+                        versions.add(new Version(VersionKey.timestamp(write.key()), record));
+                    }
+                }
+            }
+        }
+        return versions;
+    }
+
+    /// Returns the newest value apart from locks and [#pendingVersions].
+    public @Nullable ByteSlice durableValue(ByteSlice key) {
+        return valueOf(
+                key,
+                assumed.changeAt(
+                        key,
+                        Timestamp.MAX,
+                        newestChange(key),
+                        record -> isDecided(key, WriteRecord.decode(record).start())));
+    }
+
+    private boolean isDecided(ByteSlice key, Timestamp start) {
+        return decided.commitOf(key, start) != null;
+    }
+
     /// Shows a key to commands as if the commit of one of its locks were in the snapshot.
     public void assume(ByteSlice key, EngineBatch commit) {
-        assumed.add(key, commit);
+        assumed.add(key, commit.writes());
     }
 
     /// The entry of the key's newest PUT or DELETE in the snapshot.
@@ -284,7 +330,22 @@ public final class MvccReader implements AutoCloseable {
 
     /// The value visible at `read`, locks aside.
     public @Nullable ByteSlice valueAt(ByteSlice key, Timestamp read) {
-        return snapshot.value(key, changeAt(key, read, read));
+        return valueOf(key, changeAt(key, read, read));
+    }
+
+    private @Nullable ByteSlice valueOf(ByteSlice key, @Nullable ByteSlice entry) {
+        return entry != null && assumed.has(key)
+                ? value(key, WriteRecord.decode(NewestSection.record(entry)))
+                : snapshot.value(key, entry);
+    }
+
+    /// Returns the value that a record gives its key; null unless it is a PUT.
+    @Nullable ByteSlice value(ByteSlice key, WriteRecord record) {
+        ByteSlice inTail =
+                record.kind() == WriteRecord.Kind.PUT && record.shortValue() == null
+                        ? assumed.value(key, record.start())
+                        : null;
+        return inTail == null ? snapshot.value(key, record) : inTail;
     }
 
     /// @param since see [KeyRecords#olderChangeAt]
@@ -294,7 +355,7 @@ public final class MvccReader implements AutoCloseable {
                 newest != null && NewestSection.commit(newest).isAfter(at)
                         ? records.olderChangeAt(key, since, at, newest)
                         : newest;
-        return assumed.changeAt(key, at, stored);
+        return assumed.changeAt(key, at, stored, _ -> true);
     }
 
     /// Announces the command's PUT of a key that is known to have no value. Call it in the order of the writes.
@@ -303,10 +364,6 @@ public final class MvccReader implements AutoCloseable {
             Check.that(newestValue(key) == null, "a new key has no value: %s", key);
         }
         newVersions.add(versionKey);
-    }
-
-    VersionSnapshot snapshot() {
-        return snapshot;
     }
 
     /// Returns the entry that the command's next change replaces, or no bytes if its key has no row.
@@ -323,7 +380,8 @@ public final class MvccReader implements AutoCloseable {
                         ? head.change()
                         : absent.contains(key) ? null : records.changeAt(key, Timestamp.MAX);
         Timestamp commit = VersionKey.timestamp(versionKey);
-        ByteSlice entry = assumed.changeAt(key, new Timestamp(commit.value() - 1), stored);
+        ByteSlice entry =
+                assumed.changeAt(key, new Timestamp(commit.value() - 1), stored, _ -> true);
         if (entry != null && !NewestSection.commit(entry).isBefore(commit)) {
             return null;
         }
@@ -334,13 +392,15 @@ public final class MvccReader implements AutoCloseable {
 
     /// Whether any of the keys, which are read together, has a PUT or DELETE.
     public boolean hasChangeOfAny(List<ByteSlice> keys) {
-        return records.newestChanges(keys).stream().anyMatch(change -> change != null);
+        return keys.stream().anyMatch(assumed::has)
+                || records.newestChanges(keys).stream().anyMatch(change -> change != null);
     }
 
     /// Whether any key of a range has a commit or rollback record.
     public boolean hasRecordsIn(KeyRange keys) {
         KeyRange bounds = FamilyRanges.of(Family.WRITE, keys);
-        return snapshot.countBytes(Family.WRITE, bounds.start(), bounds.end(), 1) > 0;
+        return assumed.hasAnyIn(keys)
+                || snapshot.countBytes(Family.WRITE, bounds.start(), bounds.end(), 1) > 0;
     }
 
     /// Whether a range has stored locks, or the tombstones of more than a few.
@@ -397,10 +457,10 @@ public final class MvccReader implements AutoCloseable {
 
     /// The record that stands at exactly that timestamp.
     public @Nullable WriteRecord recordAt(ByteSlice key, Timestamp at) {
-        Version decided =
+        Version unapplied =
                 assumed.has(key) ? assumed.find(key, version -> version.at().equals(at)) : null;
-        if (decided != null) {
-            return decided.record();
+        if (unapplied != null) {
+            return unapplied.record();
         }
         if (bound(key, at).isBefore(at)) {
             return null;
@@ -417,12 +477,12 @@ public final class MvccReader implements AutoCloseable {
 
     /// What the transaction that started at `start` left on the key: its commit or its rollback.
     public @Nullable Version recordOf(ByteSlice key, Timestamp start) {
-        Version decided =
+        Version unapplied =
                 assumed.has(key)
                         ? assumed.find(key, version -> version.record().isOf(start))
                         : null;
-        if (decided != null) {
-            return decided;
+        if (unapplied != null) {
+            return unapplied;
         }
         if (times != null
                 && (times.haveAllStartedBefore(start)

@@ -2,9 +2,7 @@ package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Priority;
-import io.quorate.common.env.Promise;
 import io.quorate.common.internal.Deadline;
-import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
@@ -14,19 +12,18 @@ import io.quorate.region.command.DecidedWrites;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.LoggedWrites;
 import io.quorate.region.mvcc.MvccReader;
+import io.quorate.region.mvcc.PendingWrites;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.ReadGuard;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the commit records of decided locks to a log entry that writes other keys, or none.
 ///
-/// The keys are latched only while their writes are computed. Until the entry is applied, [DecidedTable#carrierOf] keeps other
-/// writes of them out of the log. A row lock needs no write, and so is granted meanwhile.
+/// Its keys are latched until the entry is released, and their records join the [tail][RegionTail]
+/// like any others. A key that is latched or in the tail is left out, since its next writer logs it.
 record DecisionCarrier(
         ReplicaContext context,
         RaftGroup group,
@@ -37,32 +34,34 @@ record DecisionCarrier(
     /// Twice the keys of the largest async commit, so that a backlog shrinks with each entry.
     private static final int KEYS_PER_ENTRY = 512;
 
-    /// How long a hot key is left to its next writer.
-    private static final long HOT_NANOS = 100_000_000L;
-
     /// A key that a command has latched is left out, and tried again.
     private static final int TRIES_MAX = 3;
 
-    /// Proposes a command's entry, with the decided locks of idle keys. Bulk work carries nothing, since it may wait for the CPU
-    /// under latches.
-    Promise<ProposeResult> proposeWith(
+    /// Proposes a command's entry, with the decided locks of idle keys. A key that is locked again is
+    /// left to its next prewrite. Bulk work carries nothing, since it may wait for the CPU under latches.
+    RegionTail.Appending proposeWith(
             Leadership.Term term,
             RegionEntry.Write entry,
-            Function<RegionEntry, Promise<ProposeResult>> propose) {
-        Promise<ProposeResult> result = null;
+            RegionTail.Writer command,
+            ProposalBatch batch) {
+        RegionTail.Appending appending = null;
         if (!term.decided().isEmpty() && !Priority.current().isBulk()) {
-            result = carry(term, term.decided().keysIn(KeyRange.ALL, idle(term)), entry, propose);
+            List<ByteSlice> idle =
+                    term.decided().keysIn(KeyRange.ALL, (key, _) -> term.held().get(key).isEmpty());
+            appending = carry(term, idle, entry, List.of(command), batch);
         }
-        return result == null ? propose.apply(entry) : result;
+        return appending == null
+                ? term.tail().propose(group, entry, List.of(command), batch)
+                : appending;
     }
 
-    /// If any locks were decided by `dueNanos`, adds entries with them and those of idle keys to a batch. Waits for nothing.
+    /// If any locks were decided by `dueNanos`, adds entries with all decided locks to a batch. Waits for nothing.
     void stageDue(Leadership.Term term, long dueNanos, ProposalBatch batch) {
-        BiPredicate<ByteSlice, DecidedTable.Decided> due =
-                (_, lock) -> lock.sinceNanos() - dueNanos <= 0;
         KeyRange range = machine.descriptor().range();
-        if (!term.decided().keysIn(range, due).isEmpty()) {
-            stage(term, term.decided().keysIn(range, due.or(idle(term))), batch);
+        if (!term.decided()
+                .keysIn(range, (_, lock) -> lock.sinceNanos() - dueNanos <= 0)
+                .isEmpty()) {
+            stage(term, term.decided().keysIn(range, (_, _) -> true), batch);
         }
     }
 
@@ -92,14 +91,6 @@ record DecisionCarrier(
         }
     }
 
-    /// A key that is hot or locked again is left to its next prewrite, which would otherwise wait for the carrying entry.
-    private BiPredicate<ByteSlice, DecidedTable.Decided> idle(Leadership.Term term) {
-        long nowNanos = context.env().clock().nanos();
-        return (key, lock) ->
-                (!lock.isHot() || nowNanos - lock.sinceNanos() >= HOT_NANOS)
-                        && term.held().get(key).isEmpty();
-    }
-
     private void stage(Leadership.Term term, List<ByteSlice> keys, ProposalBatch batch) {
         if (machine.mergeState().isFrozen()) {
             return;
@@ -109,41 +100,39 @@ record DecisionCarrier(
                         machine.descriptor().epoch(), null, new EngineBatch(), List.of());
         for (int from = 0; from < keys.size(); from += KEYS_PER_ENTRY) {
             List<ByteSlice> page = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_ENTRY));
-            carry(
-                    term,
-                    page,
-                    empty,
-                    entry -> batch.add(group, term.number(), WritePipeline.encode(entry)));
+            carry(term, page, empty, List.of(), batch);
         }
     }
 
+    /// Waits until the entries that write a decided key now are applied.
     private void awaitWritesOf(Leadership.Term term, List<ByteSlice> key, Deadline deadline) {
-        Promise<ProposeResult> carrier = term.decided().carrierOf(key);
-        if (carrier != null) {
-            carrier.await(context.env(), deadline.leftNanos());
-        } else if (!term.decided().of(key).isEmpty()) {
+        if (!term.decided().of(key).isEmpty()) {
             Latches.Holding latch =
                     latches.await(context.env(), latches.enqueue(key), deadline.leftNanos());
             if (latch != null) {
+                PendingWrites pending = term.tail().of(key);
                 latch.release();
+                pending.await(context.env(), deadline.leftNanos());
             }
         }
     }
 
     /// Proposes the entry with those wanted keys that nobody is writing. Returns null, and proposes nothing, if none has a lock.
-    private @Nullable Promise<ProposeResult> carry(
+    private RegionTail.@Nullable Appending carry(
             Leadership.Term term,
             List<ByteSlice> wanted,
             RegionEntry.Write entry,
-            Function<RegionEntry, Promise<ProposeResult>> propose) {
+            List<RegionTail.Writer> others,
+            ProposalBatch batch) {
         DecidedTable table = term.decided();
         // If these borders are newer than the entry's epoch, the entry is void.
         KeyRange range = machine.descriptor().range();
         Latches.Holding latch =
                 latches.acquireFree(
                         wanted,
-                        key -> range.contains(key) && table.carrierOf(List.of(key)) == null,
+                        key -> range.contains(key) && !term.tail().has(key),
                         KEYS_PER_ENTRY);
+        RegionTail.Appending appending = null;
         try {
             DecidedLocks carried = table.of(latch.keys());
             if (carried.isEmpty()) {
@@ -159,22 +148,45 @@ record DecisionCarrier(
                 guard.read(decided.read());
                 logged = new LoggedWrites(decided.followedBy(new EngineBatch()), reader);
             }
-            EngineBatch commits = logged.writes();
-            if (commits.isEmpty()) {
+            if (logged.writes().isEmpty()) {
                 table.remove(carried);
                 return null;
             }
-            Promise<ProposeResult> result = propose.apply(prepend(logged, entry));
-            table.setCarrier(latch.keys(), result);
-            result.whenDone(fate -> {
-                if (fate instanceof ProposeResult.Applied(_, _, ApplyResult.Written _)) {
-                    table.remove(carried);
-                    deletions.applied(commits);
-                }
-            });
-            return result;
+            List<RegionTail.Writer> writers = new ArrayList<>(others);
+            writers.add(new Carried(latch, table, carried, logged.writes(), deletions));
+            appending = term.tail().propose(group, prepend(logged, entry), writers, batch);
+            return appending;
         } finally {
+            if (appending == null) {
+                latch.release();
+            }
+        }
+    }
+
+    /// The commit records that an entry carries.
+    private record Carried(
+            Latches.Holding latch,
+            DecidedTable table,
+            DecidedLocks locks,
+            EngineBatch commits,
+            DeletionScans deletions)
+            implements RegionTail.Writer {
+        @Override
+        public List<ByteSlice> keys() {
+            return latch.keys();
+        }
+
+        @Override
+        public void release(boolean takesEffect) {
             latch.release();
+        }
+
+        @Override
+        public void end(boolean isWritten) {
+            if (isWritten) {
+                table.remove(locks);
+                deletions.applied(commits);
+            }
         }
     }
 

@@ -15,11 +15,13 @@ final class Leadership {
     static final class Term {
         private final long number;
         private final HeldLocks held;
+        private final RegionTail tail;
         private final DecidedTable decided = new DecidedTable();
         private volatile boolean synced;
 
-        private Term(long number, HeldLocks held) {
+        private Term(long number, HeldLocks held, RegionTail tail) {
             this.number = number;
+            this.tail = tail;
             this.held = held;
         }
 
@@ -30,6 +32,10 @@ final class Leadership {
         /// Locks that are gone when it ends.
         HeldLocks held() {
             return held;
+        }
+
+        RegionTail tail() {
+            return tail;
         }
 
         DecidedTable decided() {
@@ -59,8 +65,8 @@ final class Leadership {
         return current == term;
     }
 
-    Term begin(long number, HeldLocks held) {
-        Term term = new Term(number, held);
+    Term begin(long number, HeldLocks held, RegionTail tail) {
+        Term term = new Term(number, held, tail);
         current = term;
         return term;
     }

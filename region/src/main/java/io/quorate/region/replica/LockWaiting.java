@@ -67,9 +67,8 @@ final class LockWaiting {
         if (refusal != null) {
             return refusal;
         }
-        PessimisticLockCommand command = new PessimisticLockCommand(request);
         WritePipeline.Work work =
-                new WritePipeline.Work(request.header(), request.keys(), false, _ -> command);
+                WritePipeline.Work.of(request.header(), new PessimisticLockCommand(request));
         Claim.Kind kind = request.keys().size() == 1 ? Claim.Kind.ONE_KEY : Claim.Kind.SEVERAL_KEYS;
         Claim claim = new Claim(request.start(), request.mode(), kind);
         RegionReply reply =
@@ -96,6 +95,7 @@ final class LockWaiting {
                 request.header(),
                 PrewriteCommand.keysOf(request),
                 request.computesCommit(),
+                PrewriteCommand.changedKeysOf(request),
                 newestRead ->
                         new PrewriteCommand(
                                 request,

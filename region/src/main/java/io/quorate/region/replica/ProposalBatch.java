@@ -1,10 +1,6 @@
 package io.quorate.region.replica;
 
-import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.env.Promise;
 import io.quorate.raftstore.RaftStore;
-import io.quorate.raftstore.api.ProposeResult;
-import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.internal.Proposal;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +15,8 @@ public final class ProposalBatch {
         this.store = store;
     }
 
-    Promise<ProposeResult> add(RaftGroup group, long term, ByteSlice entry) {
-        Proposal proposal = new Proposal(group, term, entry, new Promise<>());
+    void add(Proposal proposal) {
         proposals.add(proposal);
-        return proposal.result();
     }
 
     public void submit() {

@@ -677,12 +677,16 @@ final class ReadPipeline {
         }
     }
 
-    /// Those that only the leader has are among them.
+    /// Lists the stored locks of a range, together with those in the leader's memory and tail.
     private List<LockInfo> allLocks(
             EngineSnapshot snapshot, KeyRange range, Predicate<LockRecord> wanted, int limit) {
         List<LockInfo> stored = locks(snapshot, range, wanted, limit);
         Leadership.Term term = leadership.current();
-        List<LockInfo> held = term == null ? List.of() : term.held().in(range, wanted);
+        List<LockInfo> held = new ArrayList<>(0);
+        if (term != null) {
+            held.addAll(term.held().in(range, wanted));
+            held.addAll(term.tail().locksIn(range, wanted));
+        }
         if (held.isEmpty()) {
             return stored;
         }

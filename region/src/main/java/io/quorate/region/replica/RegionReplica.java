@@ -125,7 +125,7 @@ public final class RegionReplica {
         groupId = descriptor.id().group();
         expiryPausedUntilNanos = context.env().clock().nanos();
         load = new RegionLoad(context.env().clock());
-        guard = new ReadGuard(newestRead, context.readFloor(), this::markChanged);
+        guard = new ReadGuard(newestRead, context.readFloor(), this::markChanged, context.faults());
         machine = new RegionMachine(context.data(), descriptor, new MachineListener());
         closed = new ClosedTimestamp(machine::appliedIndex);
     }
@@ -211,8 +211,9 @@ public final class RegionReplica {
         if (step.raisesVersion() || step instanceof MergeStep.Commit) {
             open.writes.expectNewVersion(term);
         }
-        ByteSlice entry = new RegionEntry.Merge(madeFor, step).encode();
-        return open.group.propose(term.number(), entry).await(context.env(), deadline.leftNanos())
+        return term.tail()
+                        .announce(open.group, new RegionEntry.Merge(madeFor, step))
+                        .await(context.env(), deadline.leftNanos())
                 instanceof ProposeResult.Applied;
     }
 
@@ -302,7 +303,7 @@ public final class RegionReplica {
     public void storeLocks() {
         Opened open = opened;
         if (open != null) {
-            open.writes.storeLocks(Deadline.in(context.env(), HAND_OVER_NANOS));
+            open.writes.handOver(Deadline.in(context.env(), HAND_OVER_NANOS));
         }
     }
 
@@ -483,7 +484,10 @@ public final class RegionReplica {
         long stamp = machine.lifecycle().stamp();
         if (open == null
                 || term == null
+                // In this order, because an entry joins the tail before it releases its latches.
                 || !latches.areFree()
+                || (!term.tail().isEmpty()
+                        && context.faults().keeps(RegionFaults.Rule.IDLE_REGION_HAS_NO_TAIL))
                 || !open.group.isReadableInBackground()
                 || open.group.status().term() != term.number()) {
             return null;
@@ -686,9 +690,7 @@ public final class RegionReplica {
             return open.routing.notLeading();
         }
         ProposeResult result =
-                open.group
-                        .propose(term.number(), entry.encode())
-                        .await(context.env(), deadline.leftNanos());
+                term.tail().announce(open.group, entry).await(context.env(), deadline.leftNanos());
         return switch (result) {
             case null -> new RegionError.Undetermined();
             case ProposeResult.NotLeader notLeader -> new RegionError.NotLeader(notLeader.leader());
@@ -858,7 +860,11 @@ public final class RegionReplica {
                             new HeldLocks(
                                     context.env().clock()::nanos,
                                     !context.env().allows(Shortcut.KNOWN_PREDECESSOR));
-                    Leadership.Term term = leadership.begin(leader.term(), held);
+                    Leadership.Term term =
+                            leadership.begin(
+                                    leader.term(),
+                                    held,
+                                    new RegionTail(context, machine, leader.term()));
                     context.env()
                             .tasks()
                             .start("sync-" + machine.descriptor().id(), () -> sync(term));

@@ -29,6 +29,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.SstFormat;
+import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.CachedRows;
 import io.quorate.region.command.DecidedWrites;
 import io.quorate.region.command.LoadCommand;
@@ -42,6 +43,7 @@ import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.LoggedWrites;
 import io.quorate.region.mvcc.MvccReader;
+import io.quorate.region.mvcc.PendingWrites;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.LockWaiters;
 import io.quorate.region.replica.concurrency.ReadGuard;
@@ -58,13 +60,16 @@ import org.slf4j.LoggerFactory;
 /// A command takes the latches of its keys, reads a snapshot, decides, and proposes what it writes as
 /// one entry **in the term in which it read**. If that entry is taken, nobody else wrote in between:
 /// not here, because of the latches, and not elsewhere, because there was no other leader. The
-/// latches are held until the entry's fate in this term is known, longer than the request waits if
-/// need be.
+/// latches are held until the entry is in the [tail][RegionTail], which the next command reads on top
+/// of its snapshot. Where the tail does not take it, they are held until its fate in this term is
+/// known, longer than the request waits if need be. A command answers after its own entry, which
+/// implies the earlier ones.
 ///
 /// A command that writes nothing proposes nothing; neither does one that only changes locks that only the
 /// leader has. Its verdict is then only as good as the snapshot, so before it is told, a majority confirms
-/// that this replica still leads. The same is enough for a command that may be answered early: its latches
-/// keep everybody else away until its entry is applied, and nobody waits for the disks.
+/// that this replica still leads. It also waits for the entries that it read in the tail, unless it
+/// [holds without them][WriteCommand#mayAnswerAhead]. The same is enough for a command that may be
+/// answered early: later commands see its entry, and nobody waits for the disks.
 ///
 /// A command sees the [decided locks][DecidedTable] of its keys as their commit records. If it writes, its entry begins with
 /// those records, and [carries][DecisionCarrier] those of other keys too.
@@ -124,15 +129,17 @@ final class WritePipeline {
     /// A command with what is known before it is made.
     ///
     /// @param computesCommit whether it is a one-phase commit or an async prewrite
+    /// @param changedKeys if it computes a commit, the keys whose readers may have to wait for it
     /// @param command given the newest read timestamp if it computes a commit, taken after readers can see that its keys are
     ///     about to change
     record Work(
             RegionHeader header,
             List<ByteSlice> keys,
             boolean computesCommit,
+            List<ByteSlice> changedKeys,
             Function<Timestamp, WriteCommand> command) {
         static Work of(RegionHeader header, WriteCommand command) {
-            return new Work(header, command.keys(), false, _ -> command);
+            return new Work(header, command.keys(), false, List.of(), _ -> command);
         }
     }
 
@@ -148,12 +155,8 @@ final class WritePipeline {
         if (latch == null) {
             return null;
         }
-        Attempt attempt =
-                new Attempt(work.header(), work.keys(), deadline, work.computesCommit(), null);
-        Decision decision = attempt.decideUnder(latch, work.command(), batch);
-        if (decision instanceof Decision.Behind) {
-            return null;
-        }
+        Attempt attempt = new Attempt(work, deadline, null);
+        Decision decision = attempt.decideUnder(latch, batch);
         context.metrics().commands().increment();
         return () -> replyOf(attempt.conclude(decision));
     }
@@ -167,24 +170,25 @@ final class WritePipeline {
             LockWaiters.@Nullable Claim claim,
             Latches.@Nullable Holding latch,
             Deadline deadline) {
-        return new Attempt(work.header(), work.keys(), deadline, work.computesCommit(), claim)
-                .run(work.command(), latch);
+        return new Attempt(work, deadline, claim).run(latch);
     }
 
-    /// Refuses a request if a row lock in the leader's memory is in its way. This takes no latch, which the holder's commit keeps
-    /// for a whole Raft round, and reads nothing from the engine.
+    /// Refuses a request if a row lock in the leader's memory, or a pending commit, is in its way.
+    /// This takes no latch, waits for no entry, and reads nothing from the engine.
     ///
     /// @return null if the request has to be evaluated
     @Nullable RegionReply refuseIfHeld(RegionRequest.PessimisticLock request) {
         Leadership.Term term = leadership.current();
-        LockInfo held =
-                term == null
-                        ? null
-                        : term.held()
-                                .firstBlocking(request.keys(), request.start(), request.mode());
-        return term != null
-                        && held != null
-                        && group.isReadable()
+        if (term == null) {
+            return null;
+        }
+        // In the order in which a lock moves.
+        LockInfo held = term.held().firstBlocking(request.keys(), request.start(), request.mode());
+        if (held == null) {
+            held = term.tail().firstBlocking(request.keys(), request.start(), request.mode());
+        }
+        return held != null
+                        && isSurelyLeading(term)
                         && group.status().term() == term.number()
                         && routing.staleEpoch(request.header()) == null
                 ? RegionReply.Locked.refused(new KeyError.Locked(held))
@@ -195,11 +199,16 @@ final class WritePipeline {
     RegionReply load(RegionRequest.Load request, Deadline deadline) {
         List<ByteSlice> keys = LoadCommand.keysOf(request);
         SstFormat format = context.engine().sstFormat();
-        Attempt attempt = new Attempt(request.header(), keys, deadline, true, null);
+        Work work =
+                new Work(
+                        request.header(),
+                        keys,
+                        true,
+                        keys,
+                        newestRead -> new LoadCommand(request, keys, newestRead, format));
+        Attempt attempt = new Attempt(work, deadline, null);
         attempt.loaded = request.page().range();
-        return replyOf(
-                attempt.run(
-                        newestRead -> new LoadCommand(request, keys, newestRead, format), null));
+        return replyOf(attempt.run(null));
     }
 
     DecisionCarrier carrier() {
@@ -213,6 +222,16 @@ final class WritePipeline {
         term.held().shutFor(Slack.stretch(context.env(), SHUT_NANOS));
     }
 
+    /// Prepares for another leader: stores the locks, and lets no command build on a pending entry
+    /// in the next moments.
+    void handOver(Deadline deadline) {
+        Leadership.Term term = leadership.current();
+        if (term != null) {
+            term.tail().pauseFor(Slack.stretch(context.env(), SHUT_NANOS));
+            storeLocks(deadline);
+        }
+    }
+
     /// Has the log keep the locks and decisions that only this leader has, and the locks that come in the next moments:
     /// somebody else is to lead the region, or a part of it. Returns whether no lock is left in memory.
     ///
@@ -220,7 +239,8 @@ final class WritePipeline {
     /// 2. The leader stops taking them, and stores those that it has.
     /// 3. The command adds its lock.
     ///
-    /// So the locks are stored only when the lock commands that were under way have ended.
+    /// So the locks are stored only when the lock commands that were under way have ended. A lock
+    /// that has left the memory for the tail is stored once its entry is applied.
     boolean storeLocks(Deadline deadline) {
         Leadership.Term term = leadership.current();
         if (term == null) {
@@ -246,7 +266,10 @@ final class WritePipeline {
             rest = rest.subList(keys.size(), rest.size());
         }
         carrier.log(term, KeyRange.ALL, Timestamp.MAX, deadline);
-        return haveLockersEnded && term.held().in(region.range(), _ -> true).isEmpty();
+        return haveLockersEnded
+                && term.held().in(region.range(), _ -> true).isEmpty()
+                && Boolean.TRUE.equals(
+                        term.tail().all().await(context.env(), deadline.leftNanos()));
     }
 
     /// What a command comes to while it holds its latches.
@@ -255,15 +278,18 @@ final class WritePipeline {
 
         record InLine(KeyError.Locked locked, LockWaiters.Waiter waiter) implements Decision {}
 
-        /// It would write a key that an unfinished entry carries. It runs again after that one.
-        record Behind(Promise<ProposeResult> carrier) implements Decision {}
-
         /// Nothing is proposed.
         record Done(Judged judged, Leadership.Term term) implements Decision {}
 
-        /// The latches are kept until the fate is known.
-        record Proposed(Promise<ProposeResult> fate, Judged judged, Leadership.Term term)
+        /// The entry releases the latches.
+        record Proposed(RegionTail.Appending appending, Judged judged, Leadership.Term term)
                 implements Decision {}
+    }
+
+    /// Returns whether the lease confirms what a command has read. Its keys' unapplied entries are
+    /// latched or in the tail. Only a split that is not applied yet can have given them another leader.
+    private boolean isSurelyLeading(Leadership.Term term) {
+        return term.tail().hasAnnounced() ? group.isReadable() : group.hasLease();
     }
 
     private Timestamp safePoint() {
@@ -291,14 +317,17 @@ final class WritePipeline {
     ///
     /// @param entry null if it writes nothing
     /// @param logged the decided locks that are gone once the entry is applied
+    /// @param awaited the entries that a reply waits for, unless it waits for `entry`
     private record Judged(
             WriteCommand command,
             WriteCommand.Outcome outcome,
             @Nullable RegionEntry entry,
-            DecidedLocks logged) {}
+            DecidedLocks logged,
+            PendingWrites awaited) {}
 
     /// One run of a command from its latches to its answer.
     private final class Attempt {
+        private final Work work;
         private final RegionHeader header;
         private final List<ByteSlice> keys;
         private final Deadline deadline;
@@ -312,20 +341,16 @@ final class WritePipeline {
         /// What a load publishes instead of its keys.
         private @Nullable KeyRange loaded;
 
-        Attempt(
-                RegionHeader header,
-                List<ByteSlice> keys,
-                Deadline deadline,
-                boolean computesCommit,
-                LockWaiters.@Nullable Claim waiter) {
-            this.header = header;
-            this.keys = keys;
+        Attempt(Work work, Deadline deadline, LockWaiters.@Nullable Claim waiter) {
+            this.work = work;
+            this.header = work.header();
+            this.keys = work.keys();
             this.deadline = deadline;
-            this.computesCommit = computesCommit;
+            this.computesCommit = work.computesCommit();
             this.waiter = waiter;
         }
 
-        Try run(Function<Timestamp, WriteCommand> command, Latches.@Nullable Holding reserved) {
+        Try run(Latches.@Nullable Holding reserved) {
             context.metrics().commands().increment();
             RegionError refusal = refusal();
             if (refusal != null) {
@@ -334,58 +359,29 @@ final class WritePipeline {
                 }
                 return new Try.Replied(refusal);
             }
-            Env env = context.env();
             Latches.Holding place = reserved == null ? latches.enqueue(keys) : reserved;
-            while (latches.await(env, place, deadline.leftNanos()) != null) {
-                ProposalBatch batch = new ProposalBatch(context.groups());
-                Decision decision = decideUnder(place, command, batch);
-                batch.submit();
-                if (!(decision instanceof Decision.Behind behind)) {
-                    return conclude(decision);
-                }
-                if (behind.carrier().await(env, deadline.leftNanos()) == null) {
-                    break;
-                }
-                place = latches.enqueue(keys);
+            if (latches.await(context.env(), place, deadline.leftNanos()) == null) {
+                return new Try.Replied(
+                        new RegionError.ServerBusy("other requests work on the keys"));
             }
-            return new Try.Replied(new RegionError.ServerBusy("other requests work on the keys"));
+            ProposalBatch batch = new ProposalBatch(context.groups());
+            Decision decision = decideUnder(place, batch);
+            batch.submit();
+            return conclude(decision);
         }
 
-        /// Releases the latches: at once, or when the fate of the command's entry is known.
-        Decision decideUnder(
-                Latches.Holding latch,
-                Function<Timestamp, WriteCommand> command,
-                ProposalBatch batch) {
+        /// Releases the latches, or leaves that to the command's entry.
+        Decision decideUnder(Latches.Holding latch, ProposalBatch batch) {
             Decision decision = null;
             try {
-                decision =
-                        Priority.inheriting(latch::isBlocking, () -> decide(latch, command, batch));
+                decision = Priority.inheriting(latch::isBlocking, () -> decide(latch, batch));
+                return decision;
             } finally {
                 if (!(decision instanceof Decision.Proposed)) {
-                    finish(latch);
+                    withdraw();
+                    latch.release();
                 }
             }
-            return decision instanceof Decision.Proposed proposed
-                    ? finishingFirst(proposed, latch)
-                    : decision;
-        }
-
-        /// Reports the entry's fate only after the locks in memory have followed it. [#refuseIfHeld] must not find the locks of a
-        /// commit that has been answered.
-        private Decision finishingFirst(Decision.Proposed proposed, Latches.Holding latch) {
-            Promise<ProposeResult> finished = new Promise<>();
-            proposed.fate()
-                    .whenDone(fate -> {
-                        if (fate instanceof ProposeResult.Applied(_, _, ApplyResult.Written _)) {
-                            change(proposed.term(), proposed.judged());
-                            if (proposed.judged().entry() instanceof RegionEntry.Write write) {
-                                deletions.applied(write.writes());
-                            }
-                        }
-                        finish(latch);
-                        finished.complete(fate);
-                    });
-            return new Decision.Proposed(finished, proposed.judged(), proposed.term());
         }
 
         /// Waits for the answer.
@@ -393,44 +389,35 @@ final class WritePipeline {
             return switch (decision) {
                 case Decision.Refused refused -> new Try.Replied(refused.error());
                 case Decision.InLine inLine -> new Try.MustWait(inLine.locked(), inLine.waiter());
-                case Decision.Behind _ -> throw Check.unreachable("it runs again first");
                 case Decision.Done done -> new Try.Replied(replyTo(done));
                 case Decision.Proposed proposed -> new Try.Replied(replyTo(proposed));
             };
         }
 
         /// What comes of the command, under the latches.
-        private Decision decide(
-                Latches.Holding latch,
-                Function<Timestamp, WriteCommand> command,
-                ProposalBatch batch) {
+        private Decision decide(Latches.Holding latch, ProposalBatch batch) {
             // Leadership and borders may have changed while it waited for the latches.
             Leadership.Term term = leadership.current();
             RegionError changed = refusal();
             if (term == null || changed != null) {
                 return new Decision.Refused(changed == null ? routing.notLeading() : changed);
             }
-            // Both before the snapshot, which then has whatever the table no longer has.
+            // Both before the snapshot, which then has whatever they no longer have.
             DecidedLocks decided = term.decided().of(keys);
-            Promise<ProposeResult> ahead =
-                    decided.isEmpty() ? null : term.decided().carrierOf(decided.byKey().keySet());
-            if (computesCommit) {
-                term.decided().markRewritten(decided);
-                if (ahead != null) {
-                    return new Decision.Behind(ahead);
-                }
+            PendingWrites pending = term.tail().of(keys);
+            if (!pending.isEmpty()) {
+                context.metrics().commandsOnTail().increment();
             }
             // The store may have missed a safe point under which an earlier leader was surveyed.
             boolean mayLackSafePoint = !computesCommit && !term.isSynced();
-            Judged judged = evaluate(latch, command, term.held(), decided);
+            Judged judged = evaluate(latch, term.held(), decided, pending);
             if (mayLackSafePoint && judged.command().opensFor() != null) {
                 return new Decision.Refused(NOT_SYNCED);
             }
             RegionEntry entry = judged.entry();
             if (entry != null) {
-                return ahead != null
-                        ? new Decision.Behind(ahead)
-                        : new Decision.Proposed(propose(term, judged, entry, batch), judged, term);
+                Written written = new Written(latch, term, judged);
+                return new Decision.Proposed(propose(written, entry, batch), judged, term);
             }
             change(term, judged);
             if (waiter != null
@@ -468,9 +455,9 @@ final class WritePipeline {
 
         private Judged evaluate(
                 Latches.Holding latch,
-                Function<Timestamp, WriteCommand> command,
                 HeldLocks held,
-                DecidedLocks decided) {
+                DecidedLocks decided,
+                PendingWrites pending) {
             CachedRows.Reader cached = machine.cache().rows().reader();
             try (EngineSnapshot snapshot = context.engine().snapshot();
                     MvccReader reader =
@@ -480,15 +467,20 @@ final class WritePipeline {
                                     machine.retention(),
                                     held)) {
                 reader.expect(keys, cached, machine.recordTimes());
+                reader.assumeTail(pending, decided);
                 DecidedWrites commits = DecidedWrites.assume(decided, reader);
                 // Before the command computes its own commit timestamp.
                 guard.read(commits.read());
-                WriteCommand ready = command.apply(publish());
+                WriteCommand ready = work.command().apply(publish());
                 if (ready instanceof PessimisticLockCommand) {
                     latch.markAsLocker();
                 }
                 WriteCommand.Outcome outcome = outcomeOf(ready, reader);
-                if (ready.mayUseFiles() && commits.writes().isEmpty()) {
+                PendingWrites awaited =
+                        pending.isEmpty() || ready.mayAnswerAhead(reader, outcome.reply())
+                                ? PendingWrites.NONE
+                                : pending;
+                if (ready.mayUseFiles() && commits.writes().isEmpty() && pending.isEmpty()) {
                     outcome = withFiles(outcome, reader);
                 }
                 // Not the current epoch: a split may have been applied since the keys were checked.
@@ -499,11 +491,12 @@ final class WritePipeline {
                             ready,
                             outcome,
                             new RegionEntry.Ingest(epoch, ready.opensFor(), files),
-                            DecidedLocks.NONE);
+                            DecidedLocks.NONE,
+                            awaited);
                 }
                 boolean logsCommits = ready.resolvesLocks() && !commits.writes().isEmpty();
                 if (outcome.writes().isEmpty() && !logsCommits) {
-                    return new Judged(ready, outcome, null, DecidedLocks.NONE);
+                    return new Judged(ready, outcome, null, DecidedLocks.NONE, awaited);
                 }
                 EngineBatch writes = commits.followedBy(outcome.writes());
                 List<@Nullable ByteSlice> replaced = List.of();
@@ -514,7 +507,7 @@ final class WritePipeline {
                 }
                 RegionEntry entry =
                         new RegionEntry.Write(epoch, ready.opensFor(), writes, replaced);
-                return new Judged(ready, outcome, entry, decided);
+                return new Judged(ready, outcome, entry, decided, awaited);
             }
         }
 
@@ -523,17 +516,13 @@ final class WritePipeline {
             if (!computesCommit) {
                 return Timestamp.ZERO;
             }
-            if (loaded == null) {
-                publication =
-                        guard.publish(
-                                context.faults().keeps(RegionFaults.Rule.READ_WAITS_FOR_PREWRITE)
-                                        ? keys
-                                        : List.of());
-                return guard.newestRead();
-            }
-            publication = guard.publish(loaded);
+            boolean isSeen = context.faults().keeps(RegionFaults.Rule.READ_WAITS_FOR_PREWRITE);
+            publication =
+                    loaded != null
+                            ? guard.publish(loaded)
+                            : guard.publish(isSeen ? work.changedKeys() : List.of());
             Timestamp newestRead = guard.newestRead();
-            // Evaluation takes long, and earlier readers need not wait for it.
+            // Earlier readers do not wait for it, or those of a hot key might never finish.
             publication.willCommitAt(new Timestamp(newestRead.value() + 1));
             return newestRead;
         }
@@ -568,40 +557,82 @@ final class WritePipeline {
         }
 
         private void change(Leadership.Term term, Judged judged) {
-            if (!judged.logged().isEmpty()) {
-                term.decided().remove(judged.logged());
-            }
             List<HeldLocks.Change> changes = judged.outcome().held();
             for (int i = 0; i < changes.size(); i++) {
                 term.held().change(changes.get(i));
             }
             if (!waiters.isEmpty()) {
                 judged.outcome().freed().forEach(waiters::wakeFirst);
+                // A waiter that was woken only by the apply would lose its turn to newcomers.
+                for (EngineBatch.Write write : judged.outcome().writes().writes()) {
+                    if (write.family() == Family.LOCK && write.value() == null) {
+                        waiters.wakeFirst(write.key());
+                    }
+                }
             }
         }
 
-        private Promise<ProposeResult> propose(
-                Leadership.Term term, Judged judged, RegionEntry entry, ProposalBatch batch) {
-            if (judged.outcome().reply() instanceof RegionReply.Prewritten prewritten
+        private RegionTail.Appending propose(
+                Written written, RegionEntry entry, ProposalBatch batch) {
+            if (written.judged.outcome().reply() instanceof RegionReply.Prewritten prewritten
                     && prewritten.committedAt() != null) {
                 context.metrics().onePhaseCommits().increment();
             }
-            // An early answer relies on its place in the log, and a split could overtake a batch.
-            Function<RegionEntry, Promise<ProposeResult>> toLog =
-                    judged.command().earlyAnswerAsOf() != null
-                            ? whole -> group.propose(term.number(), encode(whole))
-                            : whole -> batch.add(group, term.number(), encode(whole));
-            if (entry instanceof RegionEntry.Write write) {
-                return carrier.proposeWith(term, write, toLog);
+            if (entry instanceof RegionEntry.Write write
+                    && written.judged.command().latchesAllKeys()) {
+                return carrier.proposeWith(written.term, write, written, batch);
             }
-            context.env().metrics().counter("quorate_region_ingested_pages_total").increment();
-            return toLog.apply(entry);
+            if (entry instanceof RegionEntry.Ingest) {
+                context.env().metrics().counter("quorate_region_ingested_pages_total").increment();
+            }
+            return written.term.tail().propose(group, entry, List.of(written), batch);
+        }
+
+        /// The command's part in its entry.
+        private final class Written implements RegionTail.Writer {
+            private final Latches.Holding latch;
+            private final Leadership.Term term;
+            private final Judged judged;
+
+            Written(Latches.Holding latch, Leadership.Term term, Judged judged) {
+                this.latch = latch;
+                this.term = term;
+                this.judged = judged;
+            }
+
+            @Override
+            public List<ByteSlice> keys() {
+                return judged.command().latchesAllKeys() ? latch.keys() : List.of();
+            }
+
+            @Override
+            public @Nullable LockInfo lockOn(ByteSlice key) {
+                return judged.command().lockOn(key);
+            }
+
+            /// Waiters are woken first, so that they get the latches ahead of newcomers.
+            @Override
+            public void release(boolean takesEffect) {
+                if (takesEffect) {
+                    change(term, judged);
+                }
+                latch.release();
+            }
+
+            @Override
+            public void end(boolean isWritten) {
+                if (isWritten && judged.entry() instanceof RegionEntry.Write write) {
+                    term.decided().remove(judged.logged());
+                    deletions.applied(write.writes());
+                }
+                withdraw();
+            }
         }
 
         /// Who does not hear whether he has a lock gives it back in any case.
         private RegionReply replyTo(Decision.Done done) {
             WriteCommand.Outcome outcome = done.judged().outcome();
-            RegionReply reply = confirmed(outcome.reply(), done.term());
+            RegionReply reply = confirmedAfterTail(done.judged(), done.term());
             return reply instanceof RegionError.ServerBusy && !outcome.held().isEmpty()
                     ? new RegionError.Undetermined()
                     : reply;
@@ -614,12 +645,12 @@ final class WritePipeline {
             boolean mayBeVoid =
                     header.epoch().version() == endingVersion && proposed.term().held().isShut();
             if (judged.command().earlyAnswerAsOf() != null && !mayBeVoid) {
-                RegionReply early = confirmed(judged.outcome().reply(), proposed.term());
+                RegionReply early = confirmedAfterTail(judged, proposed.term());
                 if (early instanceof RegionReply.Answer) {
                     return early;
                 }
             }
-            return replyAfter(proposed.fate(), judged);
+            return replyAfter(proposed.appending().result(), judged);
         }
 
         /// Null if the time is up first.
@@ -664,10 +695,25 @@ final class WritePipeline {
             };
         }
 
+        /// Returns the answer once the entries that it depends on are applied. If one is lost, so is
+        /// the term, and the request starts again at the next leader.
+        private RegionReply confirmedAfterTail(Judged judged, Leadership.Term term) {
+            if (!judged.awaited().isEmpty()) {
+                Boolean isApplied = judged.awaited().await(context.env(), deadline.leftNanos());
+                if (isApplied == null) {
+                    return new RegionError.ServerBusy("other requests work on the keys");
+                }
+                if (!isApplied) {
+                    return routing.notLeading();
+                }
+            }
+            return confirmed(judged.outcome().reply(), term);
+        }
+
         /// The answer, if this replica led without a break since before it read.
         private RegionReply confirmed(RegionReply.Answer reply, Leadership.Term term) {
             ReadResult result =
-                    group.isReadable()
+                    isSurelyLeading(term)
                             ? new ReadResult.Ready(group.status().appliedIndex())
                             : group.readIndex().await(context.env(), deadline.leftNanos());
             return switch (result) {
@@ -685,12 +731,11 @@ final class WritePipeline {
             };
         }
 
-        private void finish(Latches.Holding latch) {
+        private void withdraw() {
             if (publication != null) {
                 guard.withdraw(publication);
                 publication = null;
             }
-            latch.release();
         }
     }
 }

@@ -3,7 +3,8 @@
 /// [RegionReplica] is the door. A writing request walks through [WritePipeline] (latches, snapshot,
 /// command, one proposal, answer), a reading one through [ReadPipeline] (newest read timestamp, locks
 /// in memory, read index, snapshot); [ReadAhead] prepares for those that find no leader. [RegionMachine]
-/// applies the log. The rest are the parts they share: `Latches`, `ReadGuard`, `LockWaiters`, [Leadership].
+/// applies the log. The rest are the parts they share: `Latches`, `ReadGuard`, `LockWaiters`, [Leadership],
+/// [RegionTail].
 @NullMarked
 package io.quorate.region.replica;
 

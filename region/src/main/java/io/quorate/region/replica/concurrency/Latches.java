@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Lets one command at a time work on a key: from reading the key's records until what it wants to
-/// write is applied, or certainly will not be in this term.
+/// write is in the log's tail, is applied, or certainly will not be in this term.
 ///
 /// A command queues up at all its keys in one step and runs when it is first at each, so commands get
 /// their turn in the order they came and never wait for each other in a circle.

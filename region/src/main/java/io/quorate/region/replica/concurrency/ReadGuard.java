@@ -3,6 +3,7 @@ package io.quorate.region.replica.concurrency;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionFaults;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps one-phase commits from appearing below a read that did not see them.
@@ -31,10 +33,12 @@ public final class ReadGuard {
     private final AtomicLong newestRead;
     private final AtomicLong floor;
     private final Runnable onPublish;
+    private final boolean keepsAll;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// Small commits on their way, by key; the latches allow one per key. Guarded by `lock`.
-    private final TreeMap<ByteSlice, Publication> published = new TreeMap<>();
+    /// Small commits on their way, by key and in the order of the log. A list is never changed, so
+    /// the keys of a commit share one. Guarded by `lock`.
+    private final TreeMap<ByteSlice, List<Publication>> published = new TreeMap<>();
 
     /// Large commits and bulk loads on their way. Guarded by `lock`.
     private final List<Publication> large = new ArrayList<>(0);
@@ -44,7 +48,9 @@ public final class ReadGuard {
 
     /// @param floor the newest read of the whole store; see [io.quorate.region.closed]
     /// @param onPublish how a reader of the whole store learns of a commit
-    public ReadGuard(Timestamp newestRead, AtomicLong floor, Runnable onPublish) {
+    public ReadGuard(
+            Timestamp newestRead, AtomicLong floor, Runnable onPublish, RegionFaults faults) {
+        keepsAll = faults.keeps(RegionFaults.Rule.KEY_KEEPS_ALL_PUBLICATIONS);
         this.floor = floor;
         this.onPublish = onPublish;
         this.newestRead = new AtomicLong(newestRead.value());
@@ -136,7 +142,14 @@ public final class ReadGuard {
         lock.lock();
         try {
             if (publication.range == null) {
-                publication.keys.forEach(key -> published.put(key, publication));
+                List<Publication> alone = List.of(publication);
+                for (ByteSlice key : publication.keys) {
+                    List<Publication> earlier = published.put(key, alone);
+                    if (earlier != null && keepsAll) {
+                        published.put(
+                                key, Stream.concat(earlier.stream(), alone.stream()).toList());
+                    }
+                }
             } else {
                 large.add(publication);
             }
@@ -152,7 +165,14 @@ public final class ReadGuard {
         lock.lock();
         try {
             if (publication.range == null) {
-                publication.keys.forEach(published::remove);
+                for (ByteSlice key : publication.keys) {
+                    List<Publication> all = published.remove(key);
+                    if (all != null && (all.size() > 1 || all.getFirst() != publication)) {
+                        List<Publication> rest = new ArrayList<>(all);
+                        rest.remove(publication);
+                        published.put(key, rest);
+                    }
+                }
             } else {
                 large.remove(publication);
             }
@@ -171,8 +191,8 @@ public final class ReadGuard {
         lock.lock();
         try {
             for (ByteSlice key : keys) {
-                Publication publication = published.get(key);
-                if (publication != null && publication.mayHideFrom(read)) {
+                Publication publication = lastHiding(published.getOrDefault(key, List.of()), read);
+                if (publication != null) {
                     return publication;
                 }
             }
@@ -191,14 +211,15 @@ public final class ReadGuard {
         }
         lock.lock();
         try {
-            Map<ByteSlice, Publication> inside =
+            Map<ByteSlice, List<Publication>> inside =
                     range.end() == null
                             ? published.tailMap(range.start(), true)
                             : range.isEmpty()
                                     ? Map.of()
                                     : published.subMap(range.start(), true, range.end(), false);
-            for (Publication publication : inside.values()) {
-                if (publication.mayHideFrom(read)) {
+            for (List<Publication> ofKey : inside.values()) {
+                Publication publication = lastHiding(ofKey, read);
+                if (publication != null) {
                     return publication;
                 }
             }
@@ -206,6 +227,16 @@ public final class ReadGuard {
         } finally {
             lock.unlock();
         }
+    }
+
+    /// Entries are applied in order, so a reader that waits for the last commit wakes only once.
+    private static @Nullable Publication lastHiding(List<Publication> ofKey, Timestamp read) {
+        for (int i = ofKey.size() - 1; i >= 0; i--) {
+            if (ofKey.get(i).mayHideFrom(read)) {
+                return ofKey.get(i);
+            }
+        }
+        return null;
     }
 
     private @Nullable Publication firstLarge(Predicate<Publication> isRead, Timestamp read) {

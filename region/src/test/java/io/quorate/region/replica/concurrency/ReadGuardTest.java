@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionFaults;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +15,8 @@ class ReadGuardTest {
     private static final ByteSlice A = ByteSlice.utf8("a");
     private static final ByteSlice M = ByteSlice.utf8("m");
 
-    private final ReadGuard guard = new ReadGuard(Timestamp.ZERO, new AtomicLong(), () -> {});
+    private final ReadGuard guard =
+            new ReadGuard(Timestamp.ZERO, new AtomicLong(), () -> {}, RegionFaults.NONE);
 
     @Test
     void newestReadNeverFalls() {
@@ -77,6 +79,21 @@ class ReadGuardTest {
         commit.willCommitAt(new Timestamp(21));
         assertThat(guard.obstacle(List.of(A), new Timestamp(20))).isNull();
         assertThat(guard.obstacle(List.of(A), new Timestamp(22))).isSameAs(commit);
+    }
+
+    @Test
+    void readerMeetsEachPendingCommitOfAKey() {
+        ReadGuard.Publication first = guard.publish(List.of(A, M));
+        first.willCommitAt(new Timestamp(21));
+        ReadGuard.Publication second = guard.publish(List.of(A));
+        second.willCommitAt(new Timestamp(31));
+        assertThat(guard.obstacle(List.of(A), new Timestamp(22))).isSameAs(first);
+        assertThat(guard.obstacle(new KeyRange(A, M), new Timestamp(32))).isSameAs(second);
+        guard.withdraw(first);
+        assertThat(guard.obstacle(List.of(A, M), new Timestamp(22))).isNull();
+        assertThat(guard.obstacle(List.of(A), new Timestamp(32))).isSameAs(second);
+        guard.withdraw(second);
+        assertThat(guard.hasPublications()).isFalse();
     }
 
     @Test

@@ -23,10 +23,6 @@ class HotRowBudgetsTest {
     private static final Set<String> KNOWN_MISSES =
             Set.of(
                     """
-                    children
-
-                    children-split
-
                     counter
 
                     counter-split
