@@ -43,7 +43,13 @@ public final class SimNetwork {
     private long bytesPerSecond;
     private boolean resetsConnections;
     private boolean losesSilently;
-    private Predicate<Object> losesMessage = _ -> false;
+    private MessageFilter filter = (_, _, message) -> message;
+
+    /// Loses messages of topics, or parts of them.
+    public interface MessageFilter {
+        /// Returns what is left of a message, of the same class, or null if all of it is lost.
+        @Nullable Object pass(NodeId from, NodeId to, Object message);
+    }
 
     private record Link(NodeId from, NodeId to) implements Comparable<Link> {
         @Override
@@ -112,7 +118,12 @@ public final class SimNetwork {
 
     /// From now on each message of a topic is lost if it passes this test, which replaces the one before. [#heal] keeps it.
     public void loseMessages(Predicate<Object> test) {
-        losesMessage = test;
+        filterMessages((_, _, message) -> test.test(message) ? null : message);
+    }
+
+    /// The general form of [#loseMessages]. Each of the two replaces the other.
+    public void filterMessages(MessageFilter newFilter) {
+        filter = newFilter;
     }
 
     /// Undoes every cut and every quality of single links.
@@ -200,10 +211,12 @@ public final class SimNetwork {
         }
     }
 
-    <M> void message(SimPort sender, NodeId to, Network.Topic<M> topic, M message) {
+    <M> void message(SimPort sender, NodeId to, Network.Topic<M> topic, M sent) {
         NodeId from = sender.node();
         traced(Kind.SEND, topic.name(), from, to);
-        if (losesMessage.test(message) || lost(from, to)) {
+        @SuppressWarnings("unchecked")
+        M message = (M) filter.pass(from, to, sent);
+        if (message == null || lost(from, to)) {
             return;
         }
         M received = overTheWire(from, to, topic.messages(), message);
