@@ -1,0 +1,373 @@
+package io.quorate.tests.sim.hot;
+
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Disk.DiskFile;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.GroupStatus;
+import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.raftstore.wire.RaftBatch;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionLocation;
+import io.quorate.region.codec.CommitNotice;
+import io.quorate.sim.DiskSpeed;
+import io.quorate.sim.LinkQuality;
+import io.quorate.sim.SimDisk;
+import io.quorate.sim.SimMachine;
+import io.quorate.sim.SimRandom;
+import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.Cluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Aims faults at the regions that have entries under way.
+///
+/// A *planned* change, such as a split or a transfer, must fail no transaction. An *outage* may
+/// cost a leader its term. Most outages first cut some groups off from their followers, so that
+/// their pending commits pile up and are then lost, while those of the other groups survive.
+///
+/// The thread that runs the world calls all methods.
+final class HotFaults {
+    enum Planned {
+        SPLIT,
+        MERGE,
+        TRANSFER,
+        CANCEL,
+        SLOW_DISK,
+        /// Single groups are cut off, too briefly for an election.
+        STALL
+    }
+
+    enum Outage {
+        KILL,
+        POWER_LOSS,
+        POWER_LOSS_EVERYWHERE,
+        ISOLATION,
+        PAUSE,
+        BAD_NETWORK,
+        FULL_DISK
+    }
+
+    /// What the faults need of the clients.
+    interface Clients {
+        /// Lets the clients begin this many more transactions. Otherwise they rest, since simulated
+        /// time is cheap and transactions are not.
+        void allow(int transactions);
+
+        /// The number of transactions that have committed so far.
+        int commits();
+
+        /// Whether a replication slot is in use. A full disk would invalidate it.
+        boolean readFeed();
+
+        /// Cancels the statement of a random client.
+        void cancelOne();
+
+        /// Starts a statement in a session of its own.
+        void administer(String statement);
+    }
+
+    /// Enough to fill the rows' queues, and to keep them filled while a fault begins.
+    private static final int TRANSACTIONS_PER_FAULT = 24;
+
+    private static final long DISK_BYTES = 8 << 20;
+    private static final String FILLER = "filler";
+    private static final Duration ELECTION_MAX = Duration.ofSeconds(6);
+
+    private final SimWorld world;
+    private final Cluster cluster;
+    private final Clients clients;
+    private final List<String> tables;
+    private final SimRandom random;
+    private final DiskSpeed diskSpeed;
+    private final double lostNoticeShare;
+    private final List<String> log = new ArrayList<>();
+
+    /// The groups whose messages from [#cutNode] are lost.
+    private final Set<GroupId> cutGroups = new TreeSet<>();
+
+    private NodeId cutNode = Cluster.NODES.getFirst();
+    private boolean allowsMerges;
+    private boolean hadOutage;
+    private int hits;
+
+    /// The leading replica of a region.
+    private record Leader(NodeId node, RaftGroup group) {
+        boolean hasEntriesUnderWay() {
+            GroupStatus status = group.status();
+            return status.lastIndex() > status.commitIndex();
+        }
+    }
+
+    HotFaults(SimWorld world, Cluster cluster, List<String> tables, Clients clients) {
+        this.world = world;
+        this.cluster = cluster;
+        this.tables = tables;
+        this.clients = clients;
+        random = world.random("hot faults");
+        long syncNanos = random.between(1_000_000, 8_000_000);
+        diskSpeed = new DiskSpeed(syncNanos / 2, syncNanos, DiskSpeed.FAST.yieldProbability());
+        lostNoticeShare = random.chance(0.3) ? 0.2 : 0;
+        cluster.mergeBy(_ -> (_, _, _) -> mayMerge());
+        world.network().filterMessages(this::pass);
+        Cluster.NODES.forEach(node -> world.machine(node).disk().limitBytes(DISK_BYTES));
+    }
+
+    boolean hadOutage() {
+        return hadOutage;
+    }
+
+    /// The number of faults that began while a region had entries under way.
+    int hits() {
+        return hits;
+    }
+
+    /// The node that leads most regions.
+    NodeId leadingNode() {
+        List<NodeId> nodes = leaders().stream().map(Leader::node).toList();
+        return Collections.max(
+                Cluster.NODES, Comparator.comparingInt(node -> Collections.frequency(nodes, node)));
+    }
+
+    /// Moves all leaders to one node, or each to a random one.
+    void placeLeaders(boolean together) {
+        NodeId home = together ? leadingNode() : null;
+        for (Leader leader : leaders()) {
+            NodeId target = home == null ? oneOf(Cluster.NODES) : home;
+            leader.group().transferLeadership(target);
+        }
+        runMillis(50, 50);
+    }
+
+    /// Makes some planned changes.
+    void change() {
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            change(oneOf(List.of(Planned.values())), aim());
+            runMillis(0, 20);
+        }
+    }
+
+    /// Causes an outage, in some rounds during a planned change. Only [#repair] ends all of it.
+    void causeOutage() {
+        hadOutage = true;
+        if (random.chance(0.3)) {
+            change(oneOf(List.of(Planned.values())), aim());
+            runMillis(0, 10);
+        }
+        Leader victim = aim();
+        Outage outage = random.chance(0.3) ? Outage.ISOLATION : oneOf(List.of(Outage.values()));
+        if (outage == Outage.FULL_DISK && clients.readFeed()) {
+            outage = Outage.ISOLATION;
+        }
+        if (outage != Outage.FULL_DISK && random.chance(0.85)) {
+            cutGroups(victim);
+            runMillis(2, 40);
+            if (random.chance(0.2)) {
+                change(Planned.CANCEL, victim);
+            }
+        }
+        note(outage + " of " + victim.node());
+        SimMachine machine = world.machine(victim.node());
+        switch (outage) {
+            case KILL -> machine.kill();
+            case POWER_LOSS -> machine.losePower();
+            case POWER_LOSS_EVERYWHERE ->
+                    Cluster.NODES.forEach(node -> world.machine(node).losePower());
+            case ISOLATION ->
+                    world.network().partition(List.of(victim.node()), others(victim.node()));
+            case PAUSE -> machine.pause();
+            case BAD_NETWORK -> world.network().quality(LinkQuality.BAD);
+            case FULL_DISK -> {
+                fill(victim.node());
+                others(victim.node()).stream().filter(_ -> random.chance(0.4)).forEach(this::fill);
+            }
+        }
+        if (outage == Outage.FULL_DISK || outage == Outage.BAD_NETWORK) {
+            // The nodes notice these only after a while.
+            for (int left = 4; left > 0; left--) {
+                clients.allow(TRANSACTIONS_PER_FAULT / 2);
+                runMillis(50, 100);
+            }
+        } else if (outage == Outage.ISOLATION || outage == Outage.PAUSE || random.chance(0.3)) {
+            awaitElection(victim);
+        }
+        clients.allow(TRANSACTIONS_PER_FAULT / 2);
+        runMillis(10, 400);
+    }
+
+    /// Ends all faults, and starts the nodes that are down.
+    void repair() {
+        note("repair");
+        cutGroups.clear();
+        allowsMerges = false;
+        world.network().heal();
+        world.network().quality(LinkQuality.GOOD);
+        for (NodeId node : Cluster.NODES) {
+            SimMachine machine = world.machine(node);
+            machine.diskSpeed(diskSpeed);
+            relieve(machine.disk());
+            if (!machine.up()) {
+                cluster.restartAs(node, VersionRange.SUPPORTED);
+            } else if (machine.paused()) {
+                machine.resume();
+            }
+        }
+    }
+
+    private void change(Planned change, Leader victim) {
+        note(change + " of " + victim.group().id() + " on " + victim.node());
+        switch (change) {
+            case SPLIT ->
+                    clients.administer(
+                            "ALTER TABLE %s SPLIT AT (%d)"
+                                    .formatted(
+                                            random.chance(0.7) ? "hot" : oneOf(tables),
+                                            10 * (1 + random.nextInt(9))));
+            case MERGE -> {
+                allowsMerges = true;
+                world.runUntil(() -> !allowsMerges, Duration.ofMillis(300));
+                allowsMerges = false;
+            }
+            case TRANSFER -> {
+                NodeId target = oneOf(others(victim.node()));
+                (random.chance(0.5) ? leaders() : List.of(victim))
+                        .forEach(leader -> leader.group().transferLeadership(target));
+            }
+            case CANCEL -> {
+                for (int left = 6; left > 0; left--) {
+                    clients.cancelOne();
+                    runMillis(0, 3);
+                }
+            }
+            case SLOW_DISK ->
+                    world.machine(random.chance(0.7) ? victim.node() : oneOf(Cluster.NODES))
+                            .diskSpeed(new DiskSpeed(5_000_000, 40_000_000, 0.1));
+            case STALL -> {
+                cutGroups(victim);
+                runMillis(5, 100);
+                if (random.chance(0.5)) {
+                    change(Planned.CANCEL, victim);
+                }
+                cutGroups.clear();
+            }
+        }
+    }
+
+    /// Answers a node that is about to merge two regions. Most merges that it allows are the last.
+    private boolean mayMerge() {
+        if (!allowsMerges) {
+            return false;
+        }
+        clients.allow(TRANSACTIONS_PER_FAULT);
+        allowsMerges = random.chance(0.3);
+        return true;
+    }
+
+    /// Gets the clients going, and returns the leader of a region that has entries under way.
+    private Leader aim() {
+        clients.allow(TRANSACTIONS_PER_FAULT);
+        int commits = clients.commits() + 1 + random.nextInt(6);
+        world.runUntil(() -> clients.commits() >= commits, Duration.ofSeconds(5));
+        while (leaders().isEmpty()) {
+            runMillis(50, 50);
+        }
+        List<Leader> leaders = leaders();
+        world.runUntil(
+                () -> leaders.stream().anyMatch(Leader::hasEntriesUnderWay), Duration.ofMillis(50));
+        List<Leader> busy = leaders.stream().filter(Leader::hasEntriesUnderWay).toList();
+        hits += busy.isEmpty() ? 0 : 1;
+        return oneOf(busy.isEmpty() ? leaders : busy);
+    }
+
+    private void cutGroups(Leader victim) {
+        cutNode = victim.node();
+        double share = oneOf(List.of(0.0, 0.5, 1.0));
+        leaders().stream()
+                .filter(_ -> random.chance(share))
+                .forEach(leader -> cutGroups.add(leader.group().id()));
+        cutGroups.add(victim.group().id());
+        note("cut of " + cutGroups + " from " + cutNode);
+    }
+
+    private void awaitElection(Leader victim) {
+        long deadlineNanos = world.nowNanos() + ELECTION_MAX.toNanos();
+        while (world.nowNanos() < deadlineNanos
+                && !cluster.running().isEmpty()
+                && leaders().stream().allMatch(leader -> leader.node().equals(victim.node()))) {
+            runMillis(50, 50);
+        }
+    }
+
+    private @Nullable Object pass(NodeId from, NodeId to, Object message) {
+        if (message instanceof RaftBatch batch && !cutGroups.isEmpty() && from.equals(cutNode)) {
+            return new RaftBatch(
+                    batch.groups().stream()
+                            .filter(messages -> !cutGroups.contains(messages.group()))
+                            .toList());
+        }
+        return message instanceof CommitNotice && random.chance(lostNoticeShare) ? null : message;
+    }
+
+    private List<Leader> leaders() {
+        List<Leader> leaders = new ArrayList<>();
+        for (Cluster.Node node : cluster.running()) {
+            for (RegionLocation location : cluster.regionsOf(node.id()).locate(KeyRange.ALL)) {
+                RaftGroup group = node.raft().group(location.region().id().group());
+                if (group != null && group.status().leading()) {
+                    leaders.add(new Leader(node.id(), group));
+                }
+            }
+        }
+        return leaders;
+    }
+
+    private void fill(NodeId node) {
+        SimDisk disk = world.machine(node).disk();
+        try (DiskFile file = disk.open(FILLER)) {
+            file.write(ByteBuffer.allocate((int) disk.freeBytes()), file.size());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void relieve(SimDisk disk) {
+        try {
+            if (disk.exists(FILLER)) {
+                disk.delete(FILLER);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static List<NodeId> others(NodeId node) {
+        return Cluster.NODES.stream().filter(other -> !other.equals(node)).toList();
+    }
+
+    private void runMillis(long least, long most) {
+        world.runFor(Duration.ofNanos(random.between(least * 1_000_000, most * 1_000_000)));
+    }
+
+    private <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private void note(String fault) {
+        log.add(world.nowNanos() / 1_000 + " us " + fault);
+    }
+
+    /// The faults so far, with their times.
+    @Override
+    public String toString() {
+        return String.join("\n  ", log);
+    }
+}
