@@ -29,6 +29,8 @@ public record RegionFaults(boolean skipLockCheck, Set<Rule> disabled) {
         VALIDATION_ON_LEADER,
         /// A prewrite looks for the commit records of its dependencies, and not only above its floors.
         PREWRITE_CHECKS_DEPENDENCIES,
+        /// A read of the newest version waits for the commits that are pending when it arrives.
+        POINT_READ_WAITS_FOR_PENDING,
         /// An entry keeps its latches and row locks until the Raft core has appended it.
         RELEASE_WAITS_FOR_APPEND,
         /// An entry that a split or a merge may void keeps them until it is applied.

@@ -2,6 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// A key that must not exist and does is reported only if no other key has an obstacle. So one request tells that no
 /// transaction is changing any of several rows.
 ///
+/// A request that *accepts pending versions* is answered at once if the row has only pending updates
+/// and locks. Its reply names the newest update as a [Dependency], which implies the earlier ones.
+///
 /// A request that comes again finds its own locks and keeps the larger `forUpdate`. One that comes
 /// after the transaction ended finds the end's record; only after a mere
 /// [PessimisticRollbackCommand], which leaves no record, it may leave a lock behind: that lock never
@@ -39,9 +43,13 @@ public final class PessimisticLockCommand implements WriteCommand {
     private static final long REPLY_BYTES_MAX = 4 << 20;
 
     private final PessimisticLock request;
+    private final boolean acceptsPending;
 
-    public PessimisticLockCommand(PessimisticLock request) {
+    /// @param acceptsPending see [io.quorate.region.api.RegionCall#acceptsPending]
+    public PessimisticLockCommand(PessimisticLock request, boolean acceptsPending) {
         this.request = request;
+        this.acceptsPending =
+                acceptsPending && !request.mode().isShared() && !request.mustNotExist();
     }
 
     @Override
@@ -58,8 +66,20 @@ public final class PessimisticLockCommand implements WriteCommand {
 
     @Override
     public boolean mayAnswerAhead(MvccReader reader, RegionReply.Answer reply) {
-        return reply.error() == null
-                && request.keys().stream().allMatch(key -> pendingConflict(reader, key) == null);
+        return switch (reply.error()) {
+            case null ->
+                    request.keys().stream()
+                            .allMatch(key ->
+                                    (acceptsPending
+                                                    && mayBuildOn(
+                                                            reader,
+                                                            key,
+                                                            reader.pendingVersions(key)))
+                                            || pendingConflict(reader, key) == null);
+            // The sender only asks again, for the newest version or with a wait.
+            case KeyError.Locked _, KeyError.WriteConflict _ -> acceptsPending;
+            default -> false;
+        };
     }
 
     @Override
@@ -83,6 +103,7 @@ public final class PessimisticLockCommand implements WriteCommand {
         boolean inMemory = reader.held().hasRoomFor(request.keys().size());
         long replyBytes = 0;
         KeyError duplicate = null;
+        List<Dependency> dependencies = new ArrayList<>(0);
         for (ByteSlice key : request.keys()) {
             if (replyBytes >= REPLY_BYTES_MAX) {
                 break;
@@ -106,6 +127,10 @@ public final class PessimisticLockCommand implements WriteCommand {
             } else if (lock == null || isRaised(lock, forUpdate)) {
                 writes.changeLock(locks, lockFor(lock, forUpdate));
             }
+            Dependency dependency = acceptsPending ? dependencyOn(reader, key) : null;
+            if (dependency != null) {
+                dependencies.add(dependency);
+            }
             if (request.returnValues()) {
                 ByteSlice value =
                         request.mode() == RowLock.KEY_SHARE && pendingConflict(reader, key) == null
@@ -117,7 +142,52 @@ public final class PessimisticLockCommand implements WriteCommand {
         }
         return duplicate != null
                 ? Outcome.unchanged(Locked.refused(duplicate))
-                : writes.with(new Locked(null, values, forUpdate));
+                : writes.with(
+                        new Locked(
+                                null,
+                                values,
+                                forUpdate,
+                                dependencies.isEmpty() ? null : dependencies));
+    }
+
+    /// Returns the key's newest pending update; null if there is none, or the reply waits for it.
+    private static @Nullable Dependency dependencyOn(MvccReader reader, ByteSlice key) {
+        List<Version> pending = reader.pendingVersions(key);
+        Version update = newestPut(pending);
+        return update != null && mayBuildOn(reader, key, pending)
+                ? new Dependency(key, update.record().start(), update.at())
+                : null;
+    }
+
+    /// Whether a lock may be granted before a key's pending versions are applied.
+    ///
+    /// | Pending | Why the grant waits |
+    /// |---|---|
+    /// | An insert or a deletion | A count of changed rows would reveal it |
+    /// | A rollback | If it is lost, its transaction may still commit below the lock's floor |
+    /// | The second phase of an update | It may refer to attached keys that its loss takes away |
+    private static boolean mayBuildOn(MvccReader reader, ByteSlice key, List<Version> pending) {
+        for (Version version : pending) {
+            if (version.isRollback() || version.record().kind() == WriteRecord.Kind.DELETE) {
+                return false;
+            }
+        }
+        Version update = newestPut(pending);
+        return update == null
+                || (reader.isPendingInOnePhase(key, update.record().start())
+                        && reader.durableValue(key) != null);
+    }
+
+    /// An entry that adds a sharer to a record repeats it, so the last PUT may not be the newest.
+    private static @Nullable Version newestPut(List<Version> versions) {
+        Version newest = null;
+        for (Version version : versions) {
+            if (version.record().kind() == WriteRecord.Kind.PUT
+                    && (newest == null || version.at().isAfter(newest.at()))) {
+                newest = version;
+            }
+        }
+        return newest;
     }
 
     /// Returns the key's last pending version on which a grant depends; null if there is none.

@@ -178,6 +178,18 @@ public final class MvccReader implements AutoCloseable {
         return versions;
     }
 
+    /// Returns whether the entry of a transaction's [pending version][#pendingVersions] is also its
+    /// prewrite, and so is its whole commit.
+    public boolean isPendingInOnePhase(ByteSlice key, Timestamp start) {
+        for (PendingEntry entry : pending.of(key).reversed()) {
+            LockInfo lock = entry.lockOn(key);
+            if (lock != null && lock.start().equals(start)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Returns the newest value apart from locks and [#pendingVersions].
     public @Nullable ByteSlice durableValue(ByteSlice key) {
         return valueOf(

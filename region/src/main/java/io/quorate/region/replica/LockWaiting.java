@@ -68,7 +68,9 @@ final class LockWaiting {
             return refusal;
         }
         WritePipeline.Work work =
-                WritePipeline.Work.of(request.header(), new PessimisticLockCommand(request));
+                WritePipeline.Work.of(
+                        request.header(),
+                        new PessimisticLockCommand(request, call.acceptsPending()));
         Claim.Kind kind = request.keys().size() == 1 ? Claim.Kind.ONE_KEY : Claim.Kind.SEVERAL_KEYS;
         Claim claim = new Claim(request.start(), request.mode(), kind);
         RegionReply reply =
@@ -79,6 +81,9 @@ final class LockWaiting {
                         tryNanos,
                         answer -> isTaken(request, answer),
                         lock -> RegionReply.Locked.refused(new KeyError.Locked(lock)));
+        if (reply instanceof RegionReply.Locked granted && granted.dependencies() != null) {
+            context.metrics().pendingGrants().increment();
+        }
         return request.waitMillis() > 0
                         && reply instanceof RegionReply.Locked locked
                         && locked.error() instanceof KeyError.Locked(LockInfo lock)

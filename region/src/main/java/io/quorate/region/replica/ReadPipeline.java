@@ -126,9 +126,35 @@ final class ReadPipeline {
         return routing.staleEpoch(header) == null ? index : 0;
     }
 
+    /// Reads keys. A read of the newest versions has no fresh timestamp, so this could happen:
+    ///
+    /// 1. A commit that changes two keys is appended, and releases their locks.
+    /// 2. The next transaction locks the first key, and gets its pending version.
+    /// 3. It reads the second key, at a timestamp below that commit, and misses the change.
+    ///
+    /// So such a read waits for all commits that its keys have when it arrives. It waits for no
+    /// later ones, or a read of a hot key might never end.
+    ///
     /// @param visible versions up to this timestamp are read; later commits lie after the request's own timestamp
     RegionReply get(RegionRequest.Get request, Timestamp visible, Deadline deadline) {
-        return outwaitingCommits(() -> getOnce(request, visible, deadline), deadline);
+        List<ReadGuard.Publication> pending =
+                visible.equals(Timestamp.MAX)
+                                && context.faults()
+                                        .keeps(RegionFaults.Rule.POINT_READ_WAITS_FOR_PENDING)
+                        ? guard.publicationsOf(request.keys())
+                        : List.of();
+        return outwaitingCommits(() -> getOnce(request, visible, pending, deadline), deadline);
+    }
+
+    /// Returns the last pending commit that is still on its way, or else one that may lie below the read.
+    private ReadGuard.@Nullable Publication obstacle(
+            RegionRequest.Get request, List<ReadGuard.Publication> pending) {
+        for (int i = pending.size() - 1; i >= 0; i--) {
+            if (!pending.get(i).gone().isDone()) {
+                return pending.get(i);
+            }
+        }
+        return guard.obstacle(request.keys(), request.read());
     }
 
     /// See [io.quorate.region.api.RegionCall#readsReceipt].
@@ -200,7 +226,11 @@ final class ReadPipeline {
                 || context.oracle().lastSeen().millis() - lock.start().millis() >= lock.ttlMillis();
     }
 
-    private RegionReply getOnce(RegionRequest.Get request, Timestamp visible, Deadline deadline) {
+    private RegionReply getOnce(
+            RegionRequest.Get request,
+            Timestamp visible,
+            List<ReadGuard.Publication> pending,
+            Deadline deadline) {
         ReadView view =
                 view(visible, request.resolved(), request.committed())
                         .with(decidedOf(request.keys()));
@@ -213,7 +243,7 @@ final class ReadPipeline {
                                 .raised(
                                         request.read(),
                                         RegionFaults.Rule.LEADER_READ_RAISES_NEWEST_READ),
-                        () -> guard.obstacle(request.keys(), request.read()),
+                        () -> obstacle(request, pending),
                         deadline);
         if (refusal != null) {
             return refusal;

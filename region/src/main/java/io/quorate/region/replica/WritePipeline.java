@@ -184,7 +184,8 @@ final class WritePipeline {
         }
         // In the order in which a lock moves.
         LockInfo held = term.held().firstBlocking(request.keys(), request.start(), request.mode());
-        if (held == null) {
+        // A transaction that holds the keys already may have got them on a pending version.
+        if (held == null && request.upgraded() == null) {
             held = term.tail().firstBlocking(request.keys(), request.start(), request.mode());
         }
         return held != null

@@ -272,7 +272,8 @@ final class ScriptWorld {
                         line.has("upgraded")
                                 ? new HeldLock(
                                         RowLock.valueOf(line.text("upgraded")), line.time("start"))
-                                : null));
+                                : null),
+                false);
     }
 
     private static WriteCommand checkTxnStatus(ScriptLine line) {

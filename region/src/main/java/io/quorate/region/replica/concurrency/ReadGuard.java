@@ -183,6 +183,29 @@ public final class ReadGuard {
         publication.gone.complete(true);
     }
 
+    /// Returns the commits that are on their way to some keys now, whatever their timestamps. Loads
+    /// are left out, since they pass no lock on.
+    public List<Publication> publicationsOf(List<ByteSlice> keys) {
+        if (publishedKeys == 0) {
+            return List.of();
+        }
+        List<Publication> found = new ArrayList<>(0);
+        lock.lock();
+        try {
+            for (ByteSlice key : keys) {
+                found.addAll(published.getOrDefault(key, List.of()));
+            }
+            for (Publication each : large) {
+                if (!each.keys.isEmpty() && keys.stream().anyMatch(each::writes)) {
+                    found.add(each);
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+        return found;
+    }
+
     /// A commit that may become visible at `read` on one of the keys; null if there is none.
     public @Nullable Publication obstacle(List<ByteSlice> keys, Timestamp read) {
         if (publishedKeys == 0 || read.equals(Timestamp.MAX)) {
