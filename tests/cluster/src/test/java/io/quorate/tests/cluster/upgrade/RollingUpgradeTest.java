@@ -6,6 +6,7 @@ import io.quorate.common.codec.VersionRange;
 import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.GrowingCluster;
+import io.quorate.tests.cluster.HotAccounts;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Subprocess;
 import io.quorate.tests.cluster.Workload;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades three node processes of an earlier [Release] one by one, as docs/reference/operations/upgrading.md describes. A [Workload]
-/// writes throughout, and each mix of releases serves all of [Traffic]. A [SlotConsumer] and a [Subscriber] stream throughout too.
+/// and [HotAccounts] write throughout, and each mix of releases serves all of [Traffic]. A [SlotConsumer] and a [Subscriber] stream throughout too.
 @LongTier(minutes = 15)
 final class RollingUpgradeTest {
     private static final List<Integer> NODES = List.of(1, 2, 3);
@@ -39,6 +41,7 @@ final class RollingUpgradeTest {
     private final List<String> urls;
     private SlotConsumer slot;
     private Subscriber subscriber;
+    private HotAccounts hotAccounts;
 
     RollingUpgradeTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
@@ -66,7 +69,9 @@ final class RollingUpgradeTest {
         NODES.forEach(node -> cluster.awaitServing(node, node));
         Traffic traffic = new Traffic(urls);
         String backups = directory.resolve("backups").toString();
-        try (Workload workload = new Workload(urls, directory.resolve("notes"))) {
+        try (Workload workload = new Workload(urls, directory.resolve("notes"));
+                HotAccounts accounts = new HotAccounts(urls, Duration.ofMillis(500))) {
+            hotAccounts = accounts;
             slot = new SlotConsumer(urls);
             subscriber = new Subscriber(urls);
             workload.start();
@@ -170,6 +175,8 @@ final class RollingUpgradeTest {
         }
         traffic.run();
         workload.awaitWrites(50);
+        hotAccounts.awaitPayments(50);
+        urls.forEach(hotAccounts::check);
         slot.awaitCommitted();
         subscriber.awaitCommitted();
         NODES.forEach(this::assertNoTrouble);
