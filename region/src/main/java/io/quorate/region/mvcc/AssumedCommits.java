@@ -27,8 +27,11 @@ final class AssumedCommits {
         writes.computeIfAbsent(key, _ -> new ArrayList<>(2)).addAll(later);
     }
 
-    boolean hasAnyIn(KeyRange range) {
-        return writes.keySet().stream().anyMatch(range::contains);
+    /// Returns whether a key of the range is written in a family.
+    boolean hasAnyIn(KeyRange range, Family family) {
+        return writes.keySet().stream()
+                .filter(range::contains)
+                .anyMatch(key -> of(key).stream().anyMatch(write -> write.family() == family));
     }
 
     /// Returns the value that a transaction puts into DEFAULT here; null if there is none.

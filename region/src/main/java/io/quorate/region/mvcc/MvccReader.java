@@ -411,7 +411,7 @@ public final class MvccReader implements AutoCloseable {
     /// Whether any key of a range has a commit or rollback record.
     public boolean hasRecordsIn(KeyRange keys) {
         KeyRange bounds = FamilyRanges.of(Family.WRITE, keys);
-        return assumed.hasAnyIn(keys)
+        return assumed.hasAnyIn(keys, Family.WRITE)
                 || snapshot.countBytes(Family.WRITE, bounds.start(), bounds.end(), 1) > 0;
     }
 
@@ -421,7 +421,7 @@ public final class MvccReader implements AutoCloseable {
                 snapshot.impatientCursor(
                         Family.LOCK, keys.start(), keys.end(), QUIET_TOMBSTONES_MAX)) {
             locks.seekToFirst();
-            return locks.valid() || locks.gaveUp();
+            return locks.valid() || locks.gaveUp() || assumed.hasAnyIn(keys, Family.LOCK);
         }
     }
 

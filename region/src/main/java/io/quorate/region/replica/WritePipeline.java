@@ -481,7 +481,7 @@ final class WritePipeline {
                         pending.isEmpty() || ready.mayAnswerAhead(reader, outcome.reply())
                                 ? PendingWrites.NONE
                                 : pending;
-                if (ready.mayUseFiles() && commits.writes().isEmpty() && pending.isEmpty()) {
+                if (ready.mayUseFiles() && commits.writes().isEmpty()) {
                     outcome = withFiles(outcome, reader);
                 }
                 // Not the current epoch: a split may have been applied since the keys were checked.

@@ -18,6 +18,7 @@ import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.internal.AttachedKeys;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimRandom;
 import io.quorate.testing.Scaled;
@@ -190,13 +191,16 @@ class NodeCommitTest {
         }
     }
 
-    /// The first transaction's entry holds the latch for a Raft round.
+    /// The first transaction's entry has an attached key, and so holds the latch for a Raft round.
     @Test
     void aRegionThatWaitsForALatchDelaysNoOther() {
         try (OneLeader cluster = new OneLeader(6, 1, 1, false)) {
             cluster.delayReplication(Duration.ofMillis(20));
             cluster.run(() -> {
-                Promise<Boolean> first = start(cluster, () -> cluster.put(1, "row", "1"));
+                Transaction attaching = cluster.writing(1, "row", "1");
+                ByteSlice name = ByteSlice.wrap(new byte[AttachedKeys.NAME_BYTES]);
+                attaching.statement().put(AttachedKeys.of(key(0, "row"), name), name);
+                Promise<Boolean> first = start(cluster, () -> attaching.commit(Timestamp.MAX));
                 cluster.sleep(1);
                 long proposals = cluster.metric(LEADER, PROPOSALS);
 

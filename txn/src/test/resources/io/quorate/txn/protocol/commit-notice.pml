@@ -4,8 +4,8 @@
  * The transaction FIRST writes two keys. SECOND locks one of them in the leader's memory, reads it, and prewrites it. Answers
  * and notices may be lost, the coordinator may die, leaders change, and the region splits between the keys.
  *
- * A command holds its latch until its entry is applied, so it is one atomic step. An entry that carries the decision of another
- * key holds no latch of that key, so it is proposed in one step and applied in another.
+ * A command reads all earlier entries of its keys, and is applied only after them, so it is one atomic step. Row locks are
+ * granted while an entry carries the decision of their key, so that entry is proposed in one step and applied in another.
  *
  * Each FAULT_ macro breaks one rule.
  */
