@@ -3,6 +3,7 @@ package io.quorate.region;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
 import io.quorate.region.api.CommittedTxn;
@@ -12,9 +13,11 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.mvcc.DecidedLocks;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,23 +45,36 @@ final class StrayDecisions {
         stopping.cancel("the store is closing");
     }
 
-    /// Does not block.
+    /// Does not block. The locks of one key are committed in turn, since they may form a queue.
     void commit(DecidedLocks strays) {
         RegionClient client = router;
         if (client == null) {
             return;
         }
-        Map<CommittedTxn, List<ByteSlice>> byTxn = new LinkedHashMap<>();
+        Map<CommittedTxn, List<ByteSlice>> byTxn =
+                new TreeMap<>(
+                        Comparator.comparing(CommittedTxn::commit)
+                                .thenComparing(CommittedTxn::start));
         strays.byKey()
                 .forEach((key, txns) -> {
                     txns.forEach(
                             txn -> byTxn.computeIfAbsent(txn, _ -> new ArrayList<>()).add(key));
                 });
+        Map<ByteSlice, Tasks.Task> lastOfKey = new HashMap<>();
         byTxn.forEach((txn, keys) -> {
-            env.tasks()
-                    .start(
-                            "commit-strays",
-                            () -> stopping.run(env, () -> commit(client, txn, keys)));
+            List<Tasks.Task> ahead =
+                    keys.stream().filter(lastOfKey::containsKey).map(lastOfKey::get).toList();
+            Tasks.Task task =
+                    env.tasks()
+                            .start(
+                                    "commit-strays",
+                                    () -> {
+                                        ahead.forEach(Tasks.Task::join);
+                                        stopping.run(
+                                                env,
+                                                () -> commit(client, txn, new ArrayList<>(keys)));
+                                    });
+            keys.forEach(key -> lastOfKey.put(key, task));
         });
     }
 

@@ -27,6 +27,12 @@ public record RegionFaults(boolean skipLockCheck, Set<Rule> disabled) {
         /// Before it reads, or takes a timestamp for closed, a follower has applied what its leader had.
         FOLLOWER_WAITS_FOR_READ_INDEX,
         VALIDATION_ON_LEADER,
+        /// A queued lock is neither reported as prewritten nor committed before its turn.
+        QUEUED_LOCK_IS_NOT_PREWRITTEN,
+        /// A first lock that commits above the next one's floor takes the queue with it.
+        LATE_COMMIT_ROLLS_QUEUE_BACK,
+        /// A reader judges the queued locks of a key, and not only its first lock.
+        READER_JUDGES_WHOLE_QUEUE,
         /// A prewrite looks for the commit records of its dependencies, and not only above its floors.
         PREWRITE_CHECKS_DEPENDENCIES,
         /// A read of the newest version waits for the commits that are pending when it arrives.

@@ -146,7 +146,8 @@ public sealed interface RegionRequest {
             @Nullable RowLock keep)
             implements RegionRequest {}
 
-    /// Second phase. Committing what is committed succeeds. Answered by [RegionReply.Done].
+    /// Second phase. Committing what is committed succeeds. If a lock is queued, nothing is
+    /// committed, and [KeyError.Locked] names the first lock of its key. Answered by [RegionReply.Done].
     @Tag(6)
     record Commit(RegionHeader header, List<ByteSlice> keys, Timestamp start, Timestamp commit)
             implements RegionRequest {}
@@ -187,6 +188,7 @@ public sealed interface RegionRequest {
     /// Asks whether keys of an async commit are prewritten. Answered by [RegionReply.Status]: *live* with the highest
     /// minimum commit timestamp if all are; *committed* or *rolled back* by a record; else *missing*, and the
     /// transaction will commit after `caller` if at all. With `rollbackIfMissing` it is rolled back instead.
+    /// If no key is missing but a lock is queued, the status is *queued*.
     @Tag(25)
     record CheckSecondaryLocks(
             RegionHeader header,
@@ -203,7 +205,7 @@ public sealed interface RegionRequest {
     record CheckDependency(RegionHeader header, Dependency dependency) implements RegionRequest {}
 
     /// Settles locks of decided transactions: committed at `commit`, or rolled back where that is
-    /// null. Answered by [RegionReply.Done].
+    /// null. A queued lock refuses a commit, as for [Commit]. Answered by [RegionReply.Done].
     @Tag(9)
     record ResolveLock(
             RegionHeader header, List<ByteSlice> keys, Timestamp start, @Nullable Timestamp commit)

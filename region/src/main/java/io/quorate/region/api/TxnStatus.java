@@ -15,6 +15,10 @@ public sealed interface TxnStatus {
     @Tag(6)
     record Async(LockInfo lock, List<ByteSlice> secondaries) implements TxnStatus {}
 
+    /// One of its locks is queued, so the caller has to resolve the first lock of that key and ask again.
+    @Tag(7)
+    record Queued(LockInfo first) implements TxnStatus {}
+
     @Tag(2)
     record Committed(Timestamp commit) implements TxnStatus {}
 

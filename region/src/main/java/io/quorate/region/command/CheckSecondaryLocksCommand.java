@@ -17,6 +17,9 @@ import java.util.List;
 /// Looks for the locks of an async commit. A key that is not prewritten yet keeps the transaction from being
 /// committed, so the answer can be made true there: a protected record stops the prewrite, or a read makes it compute
 /// a later timestamp.
+///
+/// A queued lock is not prewritten either, but it is never rolled back here. It may well commit, and
+/// a cancel of its transaction must not fail those behind it.
 public final class CheckSecondaryLocksCommand implements WriteCommand {
     private final CheckSecondaryLocks request;
 
@@ -32,6 +35,7 @@ public final class CheckSecondaryLocksCommand implements WriteCommand {
     @Override
     public Outcome evaluate(MvccReader reader) {
         LockInfo latest = null;
+        LockInfo first = null;
         KeyLocks missing = null;
         for (ByteSlice key : request.keys()) {
             KeyLocks locks = reader.locks(key);
@@ -43,6 +47,7 @@ public final class CheckSecondaryLocksCommand implements WriteCommand {
                 if (latest == null || lock.minCommit().isAfter(latest.minCommit())) {
                     latest = lock.info(key);
                 }
+                first = first == null ? TxnWrites.firstAheadOf(reader, locks, lock) : first;
                 continue;
             }
             Version record = reader.recordOf(key, request.start());
@@ -53,6 +58,9 @@ public final class CheckSecondaryLocksCommand implements WriteCommand {
         }
         if (missing != null) {
             return notPrewritten(reader, missing);
+        }
+        if (first != null) {
+            return Outcome.unchanged(new Status(null, new TxnStatus.Queued(first)));
         }
         LockInfo lock = Check.present(latest, "a request has keys");
         return Outcome.unchanged(new Status(null, new TxnStatus.Live(lock, lock.minCommit())));

@@ -3,6 +3,7 @@ package io.quorate.region.command;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.Status;
 import io.quorate.region.api.RegionRequest.CheckTxnStatus;
 import io.quorate.region.api.TxnStatus;
@@ -41,7 +42,7 @@ public final class CheckTxnStatusCommand implements WriteCommand {
         KeyLocks locks = reader.locks(request.primary());
         LockRecord lock = locks.of(request.start());
         if (lock != null) {
-            return writes.with(new Status(null, locked(writes, locks, lock)));
+            return writes.with(new Status(null, locked(reader, writes, locks, lock)));
         }
         Version record = reader.recordOf(request.primary(), request.start());
         if (record == null && reader.mayForget(request.start())) {
@@ -69,7 +70,7 @@ public final class CheckTxnStatusCommand implements WriteCommand {
                 : rollback(writes, locks);
     }
 
-    private TxnStatus locked(TxnWrites writes, KeyLocks locks, LockRecord lock) {
+    private TxnStatus locked(MvccReader reader, TxnWrites writes, KeyLocks locks, LockRecord lock) {
         if (!lock.primary().equals(request.primary())) {
             // The transaction chose another primary since the asker's lock was written: this key
             // decides nothing. But a prewrite names the true primary, whose lock a late request has
@@ -81,7 +82,10 @@ public final class CheckTxnStatusCommand implements WriteCommand {
                     : live(lock);
         }
         if (lock.protocol() == CommitProtocol.ASYNC) {
-            return new TxnStatus.Async(lock.info(request.primary()), lock.secondaries());
+            LockInfo first = TxnWrites.firstAheadOf(reader, locks, lock);
+            return first == null
+                    ? new TxnStatus.Async(lock.info(request.primary()), lock.secondaries())
+                    : new TxnStatus.Queued(first);
         }
         if (request.pins()) {
             LockRecord pinned = lock.pinned();

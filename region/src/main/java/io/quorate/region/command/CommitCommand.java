@@ -3,12 +3,14 @@ package io.quorate.region.command;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionRequest.Commit;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.Version;
 import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.MvccReader;
+import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +39,11 @@ public final class CommitCommand implements WriteCommand {
                 if (error != null) {
                     return Outcome.unchanged(new Done(error));
                 }
-            } else if (request.commit().isBefore(lock.minCommit())) {
-                return Outcome.unchanged(
-                        new Done(new KeyError.CommitTooEarly(key, lock.minCommit())));
             } else {
+                KeyError error = obstacle(reader, locks, lock, request.commit());
+                if (error != null) {
+                    return Outcome.unchanged(new Done(error));
+                }
                 isAsync = lock.protocol() == CommitProtocol.ASYNC;
                 writes.commit(locks, lock, request.commit());
             }
@@ -56,6 +59,16 @@ public final class CommitCommand implements WriteCommand {
     @Override
     public boolean mayUseFiles() {
         return !isAsync;
+    }
+
+    /// Returns why a prewritten lock cannot be committed at a timestamp now; null if it can.
+    static @Nullable KeyError obstacle(
+            MvccReader reader, KeyLocks locks, LockRecord lock, Timestamp commit) {
+        if (commit.isBefore(lock.minCommit())) {
+            return new KeyError.CommitTooEarly(locks.key(), lock.minCommit());
+        }
+        LockInfo first = TxnWrites.firstAheadOf(reader, locks, lock);
+        return first == null ? null : new KeyError.Locked(first);
     }
 
     /// Nothing is wrong if the commit was done before.

@@ -11,6 +11,7 @@ import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ public record DecidedWrites(List<EngineBatch.Write> writes, Timestamp read) {
     private static final DecidedWrites NONE = new DecidedWrites(List.of(), Timestamp.ZERO);
 
     /// Computes the writes, and has the reader show their result from now on. Locks that are gone are left out.
+    /// So is a queued lock, unless the locks ahead of it are decided too.
     public static DecidedWrites assume(DecidedLocks decided, MvccReader reader) {
         if (decided.isEmpty()) {
             return NONE;
@@ -29,10 +31,10 @@ public record DecidedWrites(List<EngineBatch.Write> writes, Timestamp read) {
         List<EngineBatch.Write> all = new ArrayList<>(2 * decided.byKey().size());
         Timestamp read = Timestamp.ZERO;
         for (Map.Entry<ByteSlice, List<CommittedTxn>> each : decided.byKey().entrySet()) {
-            for (CommittedTxn txn : each.getValue()) {
+            for (CommittedTxn txn : inCommitOrder(each.getValue())) {
                 KeyLocks locks = reader.locks(each.getKey());
                 LockRecord lock = locks.of(txn.start());
-                if (lock != null && !lock.isPessimistic()) {
+                if (lock != null && !lock.isPessimistic() && !lock.isQueued()) {
                     TxnWrites writes = new TxnWrites(reader);
                     writes.commit(locks, lock, txn.commit());
                     WriteCommand.Outcome commit = writes.with(new RegionReply.Done(null));
@@ -43,6 +45,13 @@ public record DecidedWrites(List<EngineBatch.Write> writes, Timestamp read) {
             }
         }
         return new DecidedWrites(all, read);
+    }
+
+    /// Sorts the decisions of a key into the order of its queue. Notices may arrive in any other.
+    private static List<CommittedTxn> inCommitOrder(List<CommittedTxn> decided) {
+        return decided.size() == 1
+                ? decided
+                : decided.stream().sorted(Comparator.comparing(CommittedTxn::commit)).toList();
     }
 
     /// These writes and then a command's. Only the last write to each key's locks is kept, because a removal would wake waiters.

@@ -1,6 +1,7 @@
 package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.Dependency;
 import io.quorate.region.api.KeyError;
@@ -14,6 +15,7 @@ import io.quorate.region.api.RowLock;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.Version;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.tso.api.Timestamp;
@@ -32,30 +34,39 @@ import org.jspecify.annotations.Nullable;
 /// turns out to have prewritten a key before, the rest is prewritten as well and the answer has no
 /// commit timestamp: the commit then takes its second phase. An async commit computes the minimum commit timestamp
 /// of its locks in the same way.
+///
+/// An async prewrite [queues][LockRecord] behind the locks of a key if their commits are pending, and
+/// lie at or below the mutation's floor. Any other prewrite waits for them.
 public final class PrewriteCommand implements WriteCommand {
     private static final int BULK_KEYS_MIN = 128;
 
     private final Prewrite request;
     private final BitSet newKeys;
     private final List<Dependency> dependencies;
+    private final DecidedLocks pending;
     private final Timestamp maxRead;
     private final boolean ignoreLocks;
+    private List<Timestamp> predecessors = List.of();
 
     public PrewriteCommand(
             Prewrite request, BitSet newKeys, Timestamp maxRead, boolean ignoreLocks) {
-        this(request, newKeys, List.of(), maxRead, ignoreLocks);
+        this(request, newKeys, List.of(), DecidedLocks.NONE, maxRead, ignoreLocks);
     }
 
     /// @param newKeys the positions of the mutations that put [new keys][io.quorate.region.internal.NewKeys]
     /// @param dependencies the pending versions on which some of the keys were locked
+    /// @param pending the undecided locks behind which it may queue, with the commit timestamps
+    ///     that they have unless an entry is lost
     /// @param ignoreLocks overwrite other transactions' locks: wrong, and only for showing so
     public PrewriteCommand(
             Prewrite request,
             BitSet newKeys,
             List<Dependency> dependencies,
+            DecidedLocks pending,
             Timestamp maxRead,
             boolean ignoreLocks) {
         this.dependencies = dependencies;
+        this.pending = pending;
         this.request = request;
         this.newKeys = newKeys;
         this.maxRead = maxRead;
@@ -122,9 +133,20 @@ public final class PrewriteCommand implements WriteCommand {
         return !request.onePhase() && request.protocol() != CommitProtocol.ASYNC;
     }
 
+    /// After [#evaluate]: returns the starts of the locks directly behind which it has queued its own.
+    public List<Timestamp> predecessors() {
+        return predecessors;
+    }
+
     /// A mutation with the locks that its key has, of which `own` is the transaction's.
+    ///
+    /// @param queueFloor the pending commit of the last lock, if the mutation may queue behind it
     private record Target(
-            Mutation mutation, KeyLocks locks, @Nullable LockRecord own, boolean isNewKey) {
+            Mutation mutation,
+            KeyLocks locks,
+            @Nullable LockRecord own,
+            boolean isNewKey,
+            @Nullable Timestamp queueFloor) {
         boolean isPrewritten() {
             return own != null && !own.isPessimistic();
         }
@@ -139,7 +161,13 @@ public final class PrewriteCommand implements WriteCommand {
         for (Mutation mutation : request.mutations()) {
             KeyLocks locks = reader.locks(mutation.key());
             boolean isNewKey = mutation.kind() == LockKind.PUT && newKeys.get(targets.size());
-            Target target = new Target(mutation, locks, locks.of(request.start()), isNewKey);
+            Target target =
+                    new Target(
+                            mutation,
+                            locks,
+                            locks.of(request.start()),
+                            isNewKey,
+                            queueFloor(mutation, locks));
             targets.add(target);
             Version record =
                     target.own() == null ? reader.recordOf(mutation.key(), request.start()) : null;
@@ -148,12 +176,13 @@ public final class PrewriteCommand implements WriteCommand {
             }
             if (target.isPrewritten()) {
                 untouched = false;
+                error = error == null ? stillQueued(reader, target) : error;
             } else if (error == null) {
                 error =
                         record != null
                                 ? new KeyError.RolledBack(mutation.key())
                                 : obstacle(reader, target);
-                error = error == null ? unmetDependency(reader, mutation.key()) : error;
+                error = error == null ? unmetDependency(reader, target) : error;
             }
         }
         if (error != null) {
@@ -163,6 +192,37 @@ public final class PrewriteCommand implements WriteCommand {
         return request.onePhase() && untouched
                 ? commitAtOnce(targets, writes)
                 : prewrite(targets, writes);
+    }
+
+    /// Returns the pending commit of the key's last lock if the mutation may queue behind it, and
+    /// else null. Whether a key exists is judged only on versions, so an insert never queues.
+    private @Nullable Timestamp queueFloor(Mutation mutation, KeyLocks locks) {
+        if (pending.isEmpty()
+                || request.protocol() != CommitProtocol.ASYNC
+                || request.onePhase()
+                || mutation.mode().isShared()
+                || mutation.mustNotExist()
+                || ignoreLocks
+                || locks.isQueueFull()) {
+            return null;
+        }
+        Timestamp commit = null;
+        for (LockRecord lock : locks.queue()) {
+            commit = pending.commitOf(locks.key(), lock.start());
+            if (commit == null
+                    || commit.isAfter(mutation.conflictFloor())
+                    || commit.isBefore(lock.minCommit())) {
+                return null;
+            }
+        }
+        return commit;
+    }
+
+    /// Refuses a repeated prewrite whose lock is queued, since its answer would count as a commit.
+    private static @Nullable KeyError stillQueued(MvccReader reader, Target target) {
+        LockRecord own = Check.present(target.own(), "the key is prewritten");
+        LockInfo first = TxnWrites.firstAheadOf(reader, target.locks(), own);
+        return first == null ? null : new KeyError.Locked(first);
     }
 
     private List<ByteSlice> keysThatMustNotExist() {
@@ -182,10 +242,7 @@ public final class PrewriteCommand implements WriteCommand {
         Mutation mutation = target.mutation();
         LockRecord own = target.own();
         boolean isCovered = own != null && own.mode().covers(mutation.mode());
-        LockInfo blocking =
-                isCovered || ignoreLocks
-                        ? null
-                        : target.locks().blocking(request.start(), mutation.mode());
+        LockInfo blocking = ignoreLocks ? null : blocking(target, isCovered);
         if (blocking != null) {
             if (mutation.pessimistic() && own == null && !mayBePredecessor(blocking, mutation)) {
                 // Whoever holds the key now took it after our lock was lost.
@@ -216,13 +273,29 @@ public final class PrewriteCommand implements WriteCommand {
                 mutation.mode());
     }
 
+    /// Returns the lock for which a mutation has to wait, if any. The transaction's own row lock
+    /// excludes all others but those of the queue, behind which it may have been granted.
+    private @Nullable LockInfo blocking(Target target, boolean isCovered) {
+        KeyLocks others = target.locks();
+        if (isCovered && (target.queueFloor() != null || others.stored().isEmpty())) {
+            return null;
+        }
+        if (isCovered) {
+            others = others.onlyQueue();
+        } else if (target.queueFloor() != null) {
+            others = others.withoutQueue();
+        }
+        return others.blocking(request.start(), target.mutation().mode());
+    }
+
     /// Checks the dependencies on a key. The transaction's own lock does not prove them, since it may
     /// have been taken again from a later leader.
-    private @Nullable KeyError unmetDependency(MvccReader reader, ByteSlice key) {
+    private @Nullable KeyError unmetDependency(MvccReader reader, Target target) {
         for (int i = 0; i < dependencies.size(); i++) {
             Dependency dependency = dependencies.get(i);
             KeyError error =
-                    dependency.key().equals(key)
+                    dependency.key().equals(target.locks().key())
+                                    && !queuesBehind(target, dependency)
                             ? CheckDependencyCommand.obstacle(reader, dependency)
                             : null;
             if (error != null) {
@@ -230,6 +303,16 @@ public final class PrewriteCommand implements WriteCommand {
             }
         }
         return null;
+    }
+
+    /// Whether the queue takes over a dependency: the mutation's lock is rolled back unless the
+    /// writer of that version commits in time.
+    private boolean queuesBehind(Target target, Dependency dependency) {
+        Timestamp commit = pending.commitOf(dependency.key(), dependency.start());
+        return target.queueFloor() != null
+                && commit != null
+                && !commit.isAfter(dependency.commit())
+                && target.locks().onlyQueue().of(dependency.start()) != null;
     }
 
     /// Whether the lock may have been decided before this transaction locked the key. A new leader has lost that decision too,
@@ -265,6 +348,7 @@ public final class PrewriteCommand implements WriteCommand {
                         : new Timestamp(
                                 Timestamp.max(request.start(), request.forUpdate()).value() + 1);
         Timestamp least = Timestamp.ZERO;
+        List<Timestamp> ahead = new ArrayList<>(0);
         for (Target target : targets) {
             LockRecord lock = target.own();
             if (lock == null || lock.isPessimistic()) {
@@ -273,9 +357,13 @@ public final class PrewriteCommand implements WriteCommand {
                 }
                 lock = lockFor(target, minCommit, writes);
                 writes.putLock(ignoreLocks ? withoutStored(target.locks()) : target.locks(), lock);
+                if (lock.isQueued()) {
+                    ahead.add(target.locks().queue().getLast().start());
+                }
             }
             least = Timestamp.max(least, lock.minCommit());
         }
+        predecessors = ahead;
         return writes.with(new Prewritten(null, least, null));
     }
 
@@ -306,7 +394,8 @@ public final class PrewriteCommand implements WriteCommand {
                 mutation.mode(),
                 request.protocol(),
                 mutation.key().equals(request.primary()) ? request.secondaries() : List.of(),
-                target.isNewKey());
+                target.isNewKey(),
+                target.queueFloor());
     }
 
     private Outcome commitAtOnce(List<Target> targets, TxnWrites writes) {

@@ -44,10 +44,11 @@ public final class ResolveLockCommand implements WriteCommand {
             } else if (lock.isPessimistic()) {
                 // The transaction committed without this key: a late duplicate left the lock.
                 writes.dropPessimisticLock(locks, lock);
-            } else if (commit.isBefore(lock.minCommit())) {
-                return Outcome.unchanged(
-                        new Done(new KeyError.CommitTooEarly(key, lock.minCommit())));
             } else {
+                KeyError error = CommitCommand.obstacle(reader, locks, lock, commit);
+                if (error != null) {
+                    return Outcome.unchanged(new Done(error));
+                }
                 writes.commit(locks, lock, commit);
             }
         }

@@ -3,8 +3,10 @@ package io.quorate.region.command;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionFaults.Rule;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
@@ -22,6 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The writes of one command, in terms of locks and versions. The locks of each key change once at most.
+///
+/// Every end of a prewritten lock passes through [#commit] or [#rollback], which also promote or
+/// roll back the [queued locks][LockRecord] behind it.
 final class TxnWrites {
     private final MvccReader reader;
     private final EngineBatch batch = new EngineBatch();
@@ -111,15 +116,38 @@ final class TxnWrites {
         return null;
     }
 
-    /// Makes a version of a prewritten lock.
+    /// Returns the first lock of the key if a lock is queued; null if it is that lock's turn.
+    static @Nullable LockInfo firstAheadOf(MvccReader reader, KeyLocks locks, LockRecord lock) {
+        return lock.isQueued() && reader.keeps(Rule.QUEUED_LOCK_IS_NOT_PREWRITTEN)
+                ? locks.queue().getFirst().info(locks.key())
+                : null;
+    }
+
+    /// Makes a version of a prewritten lock. The next lock of the queue becomes the first, unless the
+    /// commit is above its floor: it was then computed for an earlier commit, and is rolled back.
     void commit(KeyLocks locks, LockRecord lock, Timestamp commit) {
+        Check.that(firstAheadOf(reader, locks, lock) == null, "a queued lock waits for its turn");
         Check.that(
                 !commit.isBefore(lock.minCommit()),
                 "a commit at %s lies not before the lock's least one, %s",
                 commit.value(),
                 lock.minCommit().value());
-        dropLock(locks, lock.start());
+        List<LockRecord> behind = locks.behind(lock);
+        if (behind.isEmpty() || lock.isQueued()) {
+            dropLock(locks, lock.start());
+        } else if (isInTimeFor(behind.getFirst(), commit)) {
+            keepOnly(
+                    locks,
+                    including(without(locks.stored(), lock.start()), behind.getFirst().promoted()));
+        } else {
+            dropWithQueue(locks, lock);
+        }
         putVersion(locks, commit, WriteRecord.committing(lock), lock.isNewKey());
+    }
+
+    private boolean isInTimeFor(LockRecord next, Timestamp commit) {
+        return !commit.isAfter(Check.present(next.queueFloor(), "a queued lock has a floor"))
+                || !reader.keeps(Rule.LATE_COMMIT_ROLLS_QUEUE_BACK);
     }
 
     /// @param isNewKey whether the record is a PUT of a key that has no value
@@ -144,21 +172,49 @@ final class TxnWrites {
         batch.put(Family.WRITE, versionKey, written.encode());
     }
 
-    /// Ends the transaction on this key for ever, and removes its lock if it has one.
+    /// Ends the transaction on this key for ever, and removes its lock if it has one. The locks
+    /// that are queued behind it are rolled back too.
     void rollback(KeyLocks locks, Timestamp start, boolean protect) {
-        ByteSlice at = VersionKey.encode(locks.key(), start);
         LockRecord lock = locks.of(start);
         if (lock != null) {
-            dropLock(locks, start);
-            if (lock.kind() == LockKind.PUT && lock.shortValue() == null) {
-                batch.delete(Family.DEFAULT, at);
-            }
+            dropWithQueue(locks, lock);
+            dropValue(locks.key(), lock);
         } else if (isCommittedAt(locks.key(), start)) {
             // No transaction starts at a commit timestamp, but a client may ask for the outcome of
             // one.
             return;
         }
-        batch.put(Family.WRITE, at, WriteRecord.rollback(start, protect).encode());
+        putRollback(locks.key(), start, protect);
+    }
+
+    /// Removes a lock, and rolls back those behind it. Their records are protected, because they
+    /// decide those transactions.
+    private void dropWithQueue(KeyLocks locks, LockRecord lock) {
+        List<LockRecord> behind = locks.behind(lock);
+        if (behind.isEmpty()) {
+            dropLock(locks, lock.start());
+            return;
+        }
+        List<LockRecord> rest = new ArrayList<>(without(locks.stored(), lock.start()));
+        rest.removeAll(behind);
+        keepOnly(locks, rest);
+        for (LockRecord queued : behind) {
+            dropValue(locks.key(), queued);
+            putRollback(locks.key(), queued.start(), true);
+        }
+    }
+
+    private void dropValue(ByteSlice key, LockRecord lock) {
+        if (lock.kind() == LockKind.PUT && lock.shortValue() == null) {
+            batch.delete(Family.DEFAULT, VersionKey.encode(key, lock.start()));
+        }
+    }
+
+    private void putRollback(ByteSlice key, Timestamp start, boolean protect) {
+        batch.put(
+                Family.WRITE,
+                VersionKey.encode(key, start),
+                WriteRecord.rollback(start, protect).encode());
     }
 
     private boolean isCommittedAt(ByteSlice key, Timestamp at) {
@@ -170,10 +226,17 @@ final class TxnWrites {
         if (locks.isHeld(start)) {
             changes.add(new HeldLocks.Change(locks.key(), without(locks.held(), start)));
             freed.add(locks.key());
-        } else if (locks.stored().size() == 1) {
+        } else {
+            keepOnly(locks, without(locks.stored(), start));
+        }
+    }
+
+    /// Replaces the key's stored locks by those that are left of them.
+    private void keepOnly(KeyLocks locks, List<LockRecord> rest) {
+        if (rest.isEmpty()) {
             batch.delete(Family.LOCK, locks.key());
         } else {
-            store(locks.key(), without(locks.stored(), start));
+            store(locks.key(), rest);
             freed.add(locks.key());
         }
     }
@@ -196,7 +259,15 @@ final class TxnWrites {
         return others;
     }
 
+    /// Adds a lock at the end, in place of its transaction's. A lock of the queue keeps its place.
     private static List<LockRecord> including(List<LockRecord> locks, LockRecord lock) {
+        for (int i = 0; i < locks.size() && locks.get(i).isOfQueue(); i++) {
+            if (locks.get(i).belongsTo(lock.start())) {
+                List<LockRecord> all = new ArrayList<>(locks);
+                all.set(i, lock);
+                return all;
+            }
+        }
         List<LockRecord> others = without(locks, lock.start());
         if (others.isEmpty()) {
             return List.of(lock);

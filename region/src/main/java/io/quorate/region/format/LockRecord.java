@@ -1,6 +1,7 @@
 package io.quorate.region.format;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
@@ -15,8 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One transaction's lock on a key. Locks in compatible modes are stored together, the one that is not shared first:
-/// only that one can concern a reader.
+/// One transaction's lock on a key. All locks of a key are stored together, and those of its *queue*
+/// come first. The queue has the prewritten locks that are not shared: the *first lock*, and any
+/// *queued* ones behind it. Only those can concern a reader.
+///
+/// A queued lock does not count as prewritten. It becomes the first lock if the lock ahead commits
+/// at or below its `queueFloor`. After any other end of that lock, it is rolled back.
 ///
 /// @param primary the key whose records decide the transaction
 /// @param ttlMillis how long after its start the transaction may be silent
@@ -25,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///     stands in DEFAULT. Of a LOCK: its receipt, if it has one
 /// @param secondaries of the primary of an async commit: the other keys
 /// @param isNewKey of a PUT: the key has no value, provided that the transaction commits
+/// @param queueFloor of a queued lock: the latest timestamp at which the lock ahead may commit
 public record LockRecord(
         LockKind kind,
         Timestamp start,
@@ -36,7 +42,8 @@ public record LockRecord(
         RowLock mode,
         CommitProtocol protocol,
         List<ByteSlice> secondaries,
-        boolean isNewKey) {
+        boolean isNewKey,
+        @Nullable Timestamp queueFloor) {
     private static final Codec<RowLock> MODES = Codecs.of(RowLock.class);
     private static final Codec<CommitProtocol> PROTOCOLS = Codecs.of(CommitProtocol.class);
 
@@ -44,6 +51,10 @@ public record LockRecord(
     private static final int VERSION_SINGLE = 1;
 
     private static final int VERSION = 2;
+
+    /// Has queued locks. No other record is written in this version.
+    private static final int VERSION_QUEUE = 3;
+
     private static final int PUT = 1;
     private static final int DELETE = 2;
     private static final int LOCK = 3;
@@ -75,7 +86,8 @@ public record LockRecord(
                 mode,
                 protocol,
                 secondaries,
-                false);
+                false,
+                null);
     }
 
     public boolean belongsTo(Timestamp txnStart) {
@@ -86,13 +98,25 @@ public record LockRecord(
         return kind == LockKind.PESSIMISTIC;
     }
 
+    /// Whether the lock is a PUT or a DELETE.
+    public boolean changesValue() {
+        return kind == LockKind.PUT || kind == LockKind.DELETE;
+    }
+
+    /// Whether the lock belongs to its key's queue, as the first lock or behind it.
+    public boolean isOfQueue() {
+        return !isPessimistic() && !mode.isShared();
+    }
+
+    /// Whether the lock waits behind another one.
+    public boolean isQueued() {
+        return queueFloor != null;
+    }
+
     /// Whether a reader at `read` has to know the fate of this lock's transaction: it may commit at
     /// or before `read`, and changes the value.
     public boolean hidesVersionFrom(Timestamp read) {
-        return switch (kind) {
-            case PUT, DELETE -> !start.isAfter(read) && !minCommit.isAfter(read);
-            case LOCK, PESSIMISTIC -> false;
-        };
+        return changesValue() && !start.isAfter(read) && !minCommit.isAfter(read);
     }
 
     /// Whether the transaction was silent too long as of `now`, the oracle's time.
@@ -114,18 +138,27 @@ public record LockRecord(
     }
 
     public LockRecord withMinCommit(Timestamp newMinCommit) {
-        return with(ttlMillis, newMinCommit, mode);
+        return with(ttlMillis, newMinCommit, mode, queueFloor);
     }
 
     public LockRecord withTtl(long newTtlMillis) {
-        return with(newTtlMillis, minCommit, mode);
+        return with(newTtlMillis, minCommit, mode, queueFloor);
     }
 
     public LockRecord withMode(RowLock newMode) {
-        return with(ttlMillis, minCommit, newMode);
+        return with(ttlMillis, minCommit, newMode, queueFloor);
     }
 
-    private LockRecord with(long newTtlMillis, Timestamp newMinCommit, RowLock newMode) {
+    /// Returns this queued lock as the first one.
+    public LockRecord promoted() {
+        return with(ttlMillis, minCommit, mode, null);
+    }
+
+    private LockRecord with(
+            long newTtlMillis,
+            Timestamp newMinCommit,
+            RowLock newMode,
+            @Nullable Timestamp newQueueFloor) {
         return new LockRecord(
                 kind,
                 start,
@@ -137,7 +170,8 @@ public record LockRecord(
                 newMode,
                 protocol,
                 secondaries,
-                isNewKey);
+                isNewKey,
+                newQueueFloor);
     }
 
     public LockInfo info(ByteSlice key) {
@@ -154,17 +188,33 @@ public record LockRecord(
         return encode(List.of(this));
     }
 
-    /// @param locks of one key, one at least
+    /// @param locks of one key, one at least; those of its queue in their order
     public static ByteSlice encode(List<LockRecord> locks) {
         int bytes = 0;
+        int queued = 0;
         for (int i = 0; i < locks.size(); i++) {
             bytes += locks.get(i).estimatedBytes();
+            queued += locks.get(i).isQueued() ? 1 : 0;
         }
         ByteWriter out = new ByteWriter(bytes);
-        out.putByte(VERSION);
+        out.putByte(queued == 0 ? VERSION : VERSION_QUEUE);
         out.putVarInt(locks.size());
+        if (queued > 0) {
+            out.putVarInt(queued);
+        }
+        int place = 0;
         for (int i = 0; i < locks.size(); i++) {
-            if (!locks.get(i).mode.isShared()) {
+            LockRecord lock = locks.get(i);
+            Check.that(
+                    lock.isQueued() == (lock.isOfQueue() && place > 0),
+                    "a key has one first lock, and its other exclusive prewrites are queued");
+            if (lock.isOfQueue()) {
+                lock.write(out);
+                place++;
+            }
+        }
+        for (int i = 0; i < locks.size(); i++) {
+            if (locks.get(i).isPessimistic() && !locks.get(i).mode.isShared()) {
                 locks.get(i).write(out);
             }
         }
@@ -176,7 +226,8 @@ public record LockRecord(
         return out.intoSlice();
     }
 
-    private int estimatedBytes() {
+    /// Returns about how many bytes the encoded lock takes.
+    public int estimatedBytes() {
         int bytes = FIXED_BYTES + primary.length() + (shortValue == null ? 0 : shortValue.length());
         for (int i = 0; i < secondaries.size(); i++) {
             bytes += ByteWriter.sizeOf(secondaries.get(i));
@@ -185,6 +236,9 @@ public record LockRecord(
     }
 
     private void write(ByteWriter out) {
+        if (queueFloor != null) {
+            out.putLong(queueFloor.value());
+        }
         out.putByte(
                 switch (kind) {
                     case PUT -> isNewKey ? PUT_OF_NEW_KEY : PUT;
@@ -206,30 +260,36 @@ public record LockRecord(
         }
     }
 
-    /// The lock of a key that may concern a reader.
-    public static LockRecord decode(ByteSlice bytes) {
-        return decodeAll(bytes).getFirst();
+    /// Whether a transaction has one of a key's encoded locks.
+    public static boolean hasLockOf(@Nullable ByteSlice bytes, Timestamp start) {
+        return bytes != null && decodeAll(bytes).stream().anyMatch(lock -> lock.belongsTo(start));
     }
 
     public static List<LockRecord> decodeAll(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
-        if (version != VERSION && version != VERSION_SINGLE) {
+        if (version < VERSION_SINGLE || version > VERSION_QUEUE) {
             throw new CorruptBytes("lock record of version " + version);
         }
         int count = version == VERSION_SINGLE ? 1 : in.getCount();
         if (count == 0) {
             throw new CorruptBytes("lock record without a lock");
         }
+        int queued = version == VERSION_QUEUE ? in.getCount() : 0;
+        if (queued >= count) {
+            throw new CorruptBytes("lock record with a queue and no first lock");
+        }
         List<LockRecord> locks = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            locks.add(read(in, version == VERSION_SINGLE));
+            Timestamp queueFloor = i > 0 && i <= queued ? new Timestamp(in.getLong()) : null;
+            locks.add(read(in, version == VERSION_SINGLE, queueFloor));
         }
         in.expectEnd();
         return locks;
     }
 
-    private static LockRecord read(ByteReader in, boolean isSingle) {
+    private static LockRecord read(
+            ByteReader in, boolean isSingle, @Nullable Timestamp queueFloor) {
         int number = in.getByte();
         LockKind kind =
                 switch (number) {
@@ -250,7 +310,8 @@ public record LockRecord(
                 isSingle ? RowLock.of(kind) : MODES.read(in),
                 isSingle ? CommitProtocol.TWO_PHASE : PROTOCOLS.read(in),
                 isSingle ? List.of() : readKeys(in),
-                number == PUT_OF_NEW_KEY);
+                number == PUT_OF_NEW_KEY,
+                queueFloor);
     }
 
     private static List<ByteSlice> readKeys(ByteReader in) {

@@ -296,9 +296,8 @@ final class SectionWriter {
 
     /// A commit by files removes its locks after it adds its records, and a lock refers to the value too.
     private boolean hasOwnLock(ByteSlice record) {
-        ByteSlice held = stored.get(Family.LOCK, key);
-        return held != null
-                && LockRecord.decode(held).belongsTo(WriteRecord.decode(record).start());
+        return LockRecord.hasLockOf(
+                stored.get(Family.LOCK, key), WriteRecord.decode(record).start());
     }
 
     /// Returns the key's entry as it is after the writes so far.

@@ -65,7 +65,7 @@ record KeyHead(
     /// What a reader sees of the key; null if that takes an older version, or a value that is not here.
     MvccReader.@Nullable Seen seenBy(ByteSlice key, ReadView view) {
         if (locks != null) {
-            LockRecord lock = LockRecord.decode(locks);
+            LockRecord lock = view.lockToJudge(key, locks);
             if (view.isBlockedBy(key, lock)) {
                 return new MvccReader.Seen(lock.info(key), null);
             }

@@ -8,6 +8,7 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.CachedRows;
@@ -49,6 +50,7 @@ public final class MvccReader implements AutoCloseable {
     private final KeyRecords records;
     private final Retention retention;
     private final @Nullable HeldLocks held;
+    private final RegionFaults faults;
     private final AssumedCommits assumed = new AssumedCommits();
     private PendingWrites pending = PendingWrites.NONE;
     private DecidedLocks decided = DecidedLocks.NONE;
@@ -86,17 +88,32 @@ public final class MvccReader implements AutoCloseable {
         this(snapshot, range, Retention.ALL, null);
     }
 
+    public MvccReader(
+            EngineSnapshot snapshot,
+            KeyRange range,
+            Retention retention,
+            @Nullable HeldLocks held) {
+        this(snapshot, range, retention, held, RegionFaults.NONE);
+    }
+
     /// @param retention as of when the snapshot was taken, or later
     /// @param held where the leader keeps pessimistic locks; null for who only reads, and whom they do not concern
     public MvccReader(
             EngineSnapshot snapshot,
             KeyRange range,
             Retention retention,
-            @Nullable HeldLocks held) {
+            @Nullable HeldLocks held,
+            RegionFaults faults) {
         this.snapshot = VersionSnapshot.of(snapshot);
         records = new KeyRecords(this.snapshot, range);
         this.retention = retention;
         this.held = held;
+        this.faults = faults;
+    }
+
+    /// Whether commands follow a rule, which they do unless a test has planted its fault.
+    public boolean keeps(RegionFaults.Rule rule) {
+        return faults.keeps(rule);
     }
 
     /// Whether it may be forgotten what became of a transaction that started then. It left no lock
@@ -263,10 +280,10 @@ public final class MvccReader implements AutoCloseable {
                 key, bytes == null ? List.of() : LockRecord.decodeAll(bytes), held().get(key));
     }
 
-    /// The lock that may concern a reader.
-    private @Nullable LockRecord lock(ByteSlice key) {
+    /// Returns the locks that a key has in the snapshot.
+    private List<LockRecord> locksInSnapshot(ByteSlice key) {
         ByteSlice bytes = storedLocks(key);
-        return bytes == null ? null : LockRecord.decode(bytes);
+        return bytes == null ? List.of() : LockRecord.decodeAll(bytes);
     }
 
     /// Each key of a request is asked for here, so this is where one of thousands of keys is cancelled.
@@ -296,7 +313,8 @@ public final class MvccReader implements AutoCloseable {
     public record Seen(@Nullable LockInfo blocking, @Nullable ByteSlice value) {}
 
     public Seen look(ByteSlice key, ReadView view) {
-        LockRecord lock = lock(key);
+        ByteSlice locks = storedLocks(key);
+        LockRecord lock = locks == null ? null : view.lockToJudge(key, locks);
         if (lock != null && view.isBlockedBy(key, lock)) {
             return new Seen(lock.info(key), null);
         }
@@ -334,10 +352,15 @@ public final class MvccReader implements AutoCloseable {
     /// there is none. The key's lock blocks nothing, since all its versions have the same content.
     public @Nullable ByteSlice attachedValue(ByteSlice key, Timestamp read) {
         ByteSlice value = valueAt(key, read);
-        LockRecord lock = value == null ? lock(key) : null;
-        return lock != null && lock.hidesVersionFrom(read)
-                ? snapshot.value(key, WriteRecord.committing(lock))
-                : value;
+        if (value != null) {
+            return value;
+        }
+        for (LockRecord lock : locksInSnapshot(key)) {
+            if (lock.kind() == LockKind.PUT && lock.hidesVersionFrom(read)) {
+                return snapshot.value(key, WriteRecord.committing(lock));
+            }
+        }
+        return null;
     }
 
     /// The value visible at `read`, locks aside.
@@ -512,9 +535,10 @@ public final class MvccReader implements AutoCloseable {
 
     /// The value of a transaction's LOCK mutation, prewritten or committed; null if there is none.
     public @Nullable ByteSlice receiptOf(ByteSlice key, Timestamp start) {
-        LockRecord lock = lock(key);
-        if (lock != null && lock.belongsTo(start)) {
-            return lock.kind() == LockKind.LOCK ? lock.shortValue() : null;
+        for (LockRecord lock : locksInSnapshot(key)) {
+            if (lock.belongsTo(start)) {
+                return lock.kind() == LockKind.LOCK ? lock.shortValue() : null;
+            }
         }
         Version own = recordOf(key, start);
         return own != null && own.record().kind() == WriteRecord.Kind.LOCK

@@ -111,7 +111,7 @@ final class OverlaidScan {
                     behind = locks.key();
                     break;
                 }
-                LockRecord lock = LockRecord.decode(locks.value());
+                LockRecord lock = view.lockToJudge(locks.key(), locks.value());
                 if (view.isBlockedBy(locks.key(), lock)) {
                     locked.add(new Place(locks.key(), null, lock.info(locks.key())));
                 } else if (view.seesThrough(locks.key(), lock)

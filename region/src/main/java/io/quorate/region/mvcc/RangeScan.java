@@ -216,7 +216,7 @@ public final class RangeScan implements AutoCloseable {
             locks.beginAt(part.start());
         }
         for (; isBefore(locks, part.end()); locks.passLock()) {
-            LockRecord lock = LockRecord.decode(locks.value());
+            LockRecord lock = view.lockToJudge(locks.key(), locks.value());
             if (view.isBlockedBy(locks.key(), lock)) {
                 return new Page(lock.info(locks.key()), List.of(), null);
             }
@@ -247,7 +247,7 @@ public final class RangeScan implements AutoCloseable {
     @Nullable LockInfo firstBlocking(KeyRange read, Consumer<ByteSlice> passed) {
         try (SkippingCursor locks = snapshot.locks(read, reverse)) {
             for (locks.begin(); locks.valid(); locks.passLock()) {
-                LockRecord lock = LockRecord.decode(locks.value());
+                LockRecord lock = view.lockToJudge(locks.key(), locks.value());
                 if (view.isBlockedBy(locks.key(), lock)) {
                     return lock.info(locks.key());
                 }
@@ -268,7 +268,7 @@ public final class RangeScan implements AutoCloseable {
         ByteSlice stored = writes.valid() && key.equals(writes.key()) ? visitVersions(key) : null;
         ByteSlice locks =
                 AttachedKeys.isAttached(key) ? null : snapshot.engine().get(Family.LOCK, key);
-        LockRecord lock = locks == null ? null : LockRecord.decode(locks);
+        LockRecord lock = locks == null ? null : view.lockToJudge(key, locks);
         return lock != null && view.seesThrough(key, lock)
                 ? snapshot.engine().value(key, WriteRecord.committing(lock))
                 : stored;

@@ -132,7 +132,7 @@ public final class SpanCheck {
     }
 
     private @Nullable KeyError checkLock(ByteSlice key, ByteSlice bytes) {
-        LockRecord lock = LockRecord.decode(bytes);
+        LockRecord lock = view.lockToJudge(key, bytes);
         if (lock.belongsTo(request.start())) {
             return null;
         }

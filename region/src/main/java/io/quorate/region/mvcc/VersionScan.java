@@ -48,7 +48,7 @@ public final class VersionScan {
         ByteSlice end = rest == null ? here.end() : rest.range().start().successor();
         try (EngineSnapshot.Cursor locks = snapshot.cursor(Family.LOCK, here.start(), end)) {
             for (locks.seekToFirst(); locks.valid(); locks.next()) {
-                LockRecord lock = LockRecord.decode(locks.value());
+                LockRecord lock = view.lockToJudge(locks.key(), locks.value());
                 if (view.isBlockedBy(locks.key(), lock)) {
                     return new RegionReply.Exported(
                             new KeyError.Locked(lock.info(locks.key())),

@@ -142,7 +142,12 @@ record DecisionCarrier(
             CachedRows.Reader cached = machine.cache().rows().reader();
             try (EngineSnapshot snapshot = context.engine().snapshot();
                     MvccReader reader =
-                            new MvccReader(snapshot, range, machine.retention(), term.held())) {
+                            new MvccReader(
+                                    snapshot,
+                                    range,
+                                    machine.retention(),
+                                    term.held(),
+                                    context.faults())) {
                 reader.expect(latch.keys(), cached, machine.recordTimes());
                 DecidedWrites decided = DecidedWrites.assume(carried, reader);
                 guard.read(decided.read());

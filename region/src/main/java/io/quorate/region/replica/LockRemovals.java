@@ -27,9 +27,7 @@ final class LockRemovals {
             if (decided.has(lock)) {
                 return true;
             }
-            ByteSlice stored = engine.get(Family.LOCK, lock.key());
-            return stored == null
-                    || !LockRecord.decode(stored).belongsTo(lock.start())
+            return !LockRecord.hasLockOf(engine.get(Family.LOCK, lock.key()), lock.start())
                     || Boolean.TRUE.equals(removed.await(env, timeoutNanos));
         } finally {
             // Other readers of the key share the promise, and look again.

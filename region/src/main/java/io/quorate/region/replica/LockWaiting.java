@@ -21,6 +21,7 @@ import io.quorate.region.api.RowLock;
 import io.quorate.region.command.PessimisticLockCommand;
 import io.quorate.region.command.PrewriteCommand;
 import io.quorate.region.internal.NewKeys;
+import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.LockWaiters;
 import io.quorate.region.replica.concurrency.LockWaiters.Claim;
@@ -106,6 +107,7 @@ final class LockWaiting {
                                 request,
                                 NewKeys.decode(call.newKeys()),
                                 dependencies,
+                                DecidedLocks.NONE,
                                 newestRead,
                                 context.faults().skipLockCheck()));
     }

@@ -143,7 +143,17 @@ final class ReadPipeline {
                                         .keeps(RegionFaults.Rule.POINT_READ_WAITS_FOR_PENDING)
                         ? guard.publicationsOf(request.keys())
                         : List.of();
-        return outwaitingCommits(() -> getOnce(request, visible, pending, deadline), deadline);
+        // The lock that it has waited for is the last of its own key only.
+        boolean passesLaterLocks = visible.equals(Timestamp.MAX) && request.keys().size() == 1;
+        return outwaitingCommits(
+                awaited ->
+                        getOnce(
+                                request,
+                                visible,
+                                pending,
+                                passesLaterLocks ? awaited : Timestamp.MAX,
+                                deadline),
+                deadline);
     }
 
     /// Returns the last pending commit that is still on its way, or else one that may lie below the read.
@@ -181,14 +191,19 @@ final class ReadPipeline {
 
     /// An async commit cannot be pushed, and to learn its outcome takes a request to each of its regions. Its
     /// coordinator is about to tell the outcome, so a short wait here costs less.
-    private RegionReply outwaitingCommits(Supplier<RegionReply> read, Deadline deadline) {
-        RegionReply reply = read.get();
+    ///
+    /// @param read is given [ReadView#awaited]
+    private RegionReply outwaitingCommits(
+            Function<Timestamp, RegionReply> read, Deadline deadline) {
+        Timestamp awaited = Timestamp.MAX;
+        RegionReply reply = read.apply(awaited);
         Deadline patience = null;
         while (!isOnFollower
                 && reply instanceof RegionReply.Answer answer
                 && answer.error() instanceof KeyError.Locked(LockInfo lock)
                 && lock.protocol() == CommitProtocol.ASYNC) {
             if (patience == null) {
+                awaited = lock.minCommit();
                 patience =
                         Deadline.exactlyIn(
                                 context.env(),
@@ -206,7 +221,7 @@ final class ReadPipeline {
                 context.overdueNotices().add(lock.start());
                 break;
             }
-            reply = read.get();
+            reply = read.apply(awaited);
         }
         return reply;
     }
@@ -230,10 +245,12 @@ final class ReadPipeline {
             RegionRequest.Get request,
             Timestamp visible,
             List<ReadGuard.Publication> pending,
+            Timestamp awaited,
             Deadline deadline) {
         ReadView view =
                 view(visible, request.resolved(), request.committed())
-                        .with(decidedOf(request.keys()));
+                        .with(decidedOf(request.keys()))
+                        .awaiting(awaited);
         CachedRows.Reader cached = machine.cache().rows().reader();
         long stamp = machine.lifecycle().stamp();
         RegionError refusal =
@@ -271,7 +288,7 @@ final class ReadPipeline {
     /// Scans what of the range lies in this region. The side at which the scan begins must lie here;
     /// where the other side does not, the scan goes on at the border.
     RegionReply scan(RegionRequest.Scan request, Deadline deadline) {
-        return outwaitingCommits(() -> scanOnce(request, deadline), deadline);
+        return outwaitingCommits(_ -> scanOnce(request, deadline), deadline);
     }
 
     private RegionReply scanOnce(RegionRequest.Scan request, Deadline deadline) {
@@ -302,7 +319,7 @@ final class ReadPipeline {
 
     /// Scans the ranges, of which the first must begin in this region, as far as they lie in it.
     RegionReply scanEach(RegionRequest.ScanEach request, Deadline deadline) {
-        return outwaitingCommits(() -> scanEachOnce(request, deadline), deadline);
+        return outwaitingCommits(_ -> scanEachOnce(request, deadline), deadline);
     }
 
     private RegionReply scanEachOnce(RegionRequest.ScanEach request, Deadline deadline) {
@@ -353,7 +370,7 @@ final class ReadPipeline {
         if (!isOnFollower && leadership.current() == null) {
             ahead.missed(request, view(request.read(), request.resolved(), request.committed()));
         }
-        return outwaitingCommits(() -> runProgramOnce(request, deadline), deadline);
+        return outwaitingCommits(_ -> runProgramOnce(request, deadline), deadline);
     }
 
     private RegionReply runProgramOnce(RegionRequest.RunProgram request, Deadline deadline) {
@@ -671,7 +688,7 @@ final class ReadPipeline {
     }
 
     private ReadView view(Timestamp read, List<Timestamp> resolved, List<CommittedTxn> committed) {
-        return new ReadView(read, resolved, committed, context.faults().skipLockCheck());
+        return new ReadView(read, resolved, committed, context.faults());
     }
 
     private DecidedLocks decidedOf(List<ByteSlice> keys) {

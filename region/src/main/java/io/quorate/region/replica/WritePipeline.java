@@ -466,7 +466,8 @@ final class WritePipeline {
                                     snapshot,
                                     machine.descriptor().range(),
                                     machine.retention(),
-                                    held)) {
+                                    held,
+                                    context.faults())) {
                 reader.expect(keys, cached, machine.recordTimes());
                 reader.assumeTail(pending, decided);
                 DecidedWrites commits = DecidedWrites.assume(decided, reader);

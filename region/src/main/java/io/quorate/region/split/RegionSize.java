@@ -92,8 +92,7 @@ public final class RegionSize {
                     for (cursor.seekToFirst(); cursor.valid(); cursor.next()) {
                         bytes +=
                                 isLock
-                                        ? versionBytes(
-                                                cursor.key(), LockRecord.decode(cursor.value()))
+                                        ? versionBytes(cursor.key(), cursor.value())
                                         : (long) cursor.key().length() + cursor.value().length();
                         if (bytes > PART_COUNT_BYTES) {
                             return Math.max(bytes, estimate);
@@ -106,12 +105,17 @@ public final class RegionSize {
         return bytes;
     }
 
-    /// What a lock will leave. A client learns of its commit before most of its locks have become versions.
-    private static long versionBytes(ByteSlice key, LockRecord lock) {
-        return lock.kind() == LockKind.PUT
-                ? (long) VersionKey.encode(key, lock.start()).length()
-                        + WriteRecord.committing(lock).encode().length()
-                : 0;
+    /// What a key's locks will leave. A client learns of its commit before most of its locks have become versions.
+    private static long versionBytes(ByteSlice key, ByteSlice locks) {
+        long bytes = 0;
+        for (LockRecord lock : LockRecord.decodeAll(locks)) {
+            if (lock.kind() == LockKind.PUT) {
+                bytes +=
+                        (long) VersionKey.encode(key, lock.start()).length()
+                                + WriteRecord.committing(lock).encode().length();
+            }
+        }
+        return bytes;
     }
 
     /// The size as [#splitKeys] last found it, and what was written since. Does not touch the engine.

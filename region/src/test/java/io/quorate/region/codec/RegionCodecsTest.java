@@ -97,6 +97,7 @@ class RegionCodecsTest {
                 List.of(
                         new TxnStatus.Live(LOCK, LATER),
                         new TxnStatus.Async(LOCK, List.of(KEY, OTHER)),
+                        new TxnStatus.Queued(LOCK),
                         new TxnStatus.Committed(START),
                         new TxnStatus.RolledBack(),
                         new TxnStatus.PessimisticLockGone(),

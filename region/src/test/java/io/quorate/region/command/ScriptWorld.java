@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.HeldLock;
@@ -14,6 +15,7 @@ import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionEpoch;
+import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
@@ -21,6 +23,7 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.api.TxnStatus;
+import io.quorate.region.api.VersionQuery;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
@@ -34,6 +37,7 @@ import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.SpanCheck;
 import io.quorate.region.mvcc.Uncached;
+import io.quorate.region.mvcc.VersionScan;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
@@ -44,6 +48,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -58,6 +63,10 @@ final class ScriptWorld {
     private final VersionEngine engine = new VersionEngine(new MemoryEngine(new MemoryStorage()));
     private final HeldLocks held;
     private Retention retention = Retention.ALL;
+    private RegionFaults faults = RegionFaults.NONE;
+
+    /// What the leader knows from `decide`, until `new_leader`.
+    private DecidedLocks decided = DecidedLocks.NONE;
 
     /// @param held where pessimistic locks go that have room there
     ScriptWorld(HeldLocks held) {
@@ -145,6 +154,21 @@ final class ScriptWorld {
             case "get" -> get(line);
             case "scan" -> scan(line);
             case "scan_each" -> scanEach(line);
+            case "export" -> export(line);
+            case "decide" -> {
+                decided = commits(line, "locks");
+                yield List.of();
+            }
+            case "new_leader" -> {
+                decided = DecidedLocks.NONE;
+                yield List.of();
+            }
+            case "break" -> {
+                faults =
+                        new RegionFaults(
+                                false, Set.of(RegionFaults.Rule.valueOf(line.text("rule"))));
+                yield List.of();
+            }
             case "state" -> state();
             default -> throw new IllegalArgumentException("no such command: " + line.name());
         };
@@ -169,11 +193,48 @@ final class ScriptWorld {
                                             HEADER,
                                             spans,
                                             start,
-                                            start,
+                                            line.time("snapshot", start),
                                             line.time("commit"),
                                             List.of()),
-                                    DecidedLocks.NONE)));
+                                    decided)));
         }
+    }
+
+    /// Shows only whether a lock blocks a backup.
+    private List<String> export(ScriptLine line) {
+        ReadView view = view(line).with(DecidedLocks.NONE);
+        VersionQuery query =
+                new VersionQuery(KeyRange.ALL, Timestamp.ZERO, view.read(), false, 1 << 20);
+        try (EngineSnapshot snapshot = engine.snapshot()) {
+            KeyError error =
+                    VersionScan.scan(snapshot, query, KeyRange.ALL, view, List::of).error();
+            return List.of(error == null ? "ok" : show(error));
+        }
+    }
+
+    /// `key:start:commit,...`
+    private static List<Dependency> versions(ScriptLine line, String word) {
+        List<Dependency> versions = new ArrayList<>();
+        if (line.has(word)) {
+            for (String version : line.text(word).split(",")) {
+                String[] parts = version.split(":");
+                versions.add(
+                        new Dependency(
+                                ByteSlice.utf8(parts[0]),
+                                ScriptLine.parseTime(parts[1]),
+                                ScriptLine.parseTime(parts[2])));
+            }
+        }
+        return versions;
+    }
+
+    private static DecidedLocks commits(ScriptLine line, String word) {
+        TreeMap<ByteSlice, List<CommittedTxn>> byKey = new TreeMap<>();
+        for (Dependency version : versions(line, word)) {
+            byKey.computeIfAbsent(version.key(), _ -> new ArrayList<>())
+                    .add(new CommittedTxn(version.start(), version.commit()));
+        }
+        return new DecidedLocks(byKey);
     }
 
     private List<String> write(WriteCommand command) {
@@ -182,11 +243,26 @@ final class ScriptWorld {
             return List.of(show(refusal));
         }
         try (EngineSnapshot snapshot = engine.snapshot();
-                MvccReader reader = new MvccReader(snapshot, KeyRange.ALL, retention, held)) {
+                MvccReader reader =
+                        new MvccReader(snapshot, KeyRange.ALL, retention, held, faults)) {
+            DecidedWrites commits = DecidedWrites.assume(decided, reader);
             WriteCommand.Outcome outcome = command.evaluate(reader);
-            engine.write(outcome.writes());
+            if (!outcome.writes().isEmpty() || command.resolvesLocks()) {
+                engine.write(commits.followedBy(outcome.writes()));
+            }
             outcome.held().forEach(held::change);
-            return List.of(show(outcome.reply()));
+            boolean hasQueued =
+                    command instanceof PrewriteCommand prewrite
+                            && !prewrite.predecessors().isEmpty();
+            return List.of(
+                    show(outcome.reply())
+                            + (hasQueued
+                                    ? " behind "
+                                            + ((PrewriteCommand) command)
+                                                    .predecessors().stream()
+                                                            .map(ScriptLine::show)
+                                                            .toList()
+                                    : ""));
         }
     }
 
@@ -225,6 +301,8 @@ final class ScriptWorld {
                         line.has("keys") ? line.keys() : List.of(),
                         0),
                 new BitSet(),
+                versions(line, "depends"),
+                commits(line, "pending"),
                 line.time("max_read", Timestamp.ZERO),
                 line.has("ignore_locks"));
     }
@@ -295,6 +373,7 @@ final class ScriptWorld {
                 MvccReader reader = new MvccReader(snapshot, KeyRange.ALL)) {
             for (ByteSlice key : line.keys()) {
                 MvccReader.Seen seen = reader.look(key, view);
+                assertThat(Uncached.fromHead(snapshot, key, view)).isEqualTo(seen);
                 if (seen.blocking() != null) {
                     out.add("blocked by " + show(seen.blocking()));
                     continue;
@@ -358,7 +437,7 @@ final class ScriptWorld {
         return out;
     }
 
-    private static ReadView view(ScriptLine line) {
+    private ReadView view(ScriptLine line) {
         List<Timestamp> resolved = new ArrayList<>();
         if (line.has("resolved")) {
             for (String start : line.text("resolved").split(",")) {
@@ -374,7 +453,13 @@ final class ScriptWorld {
                                 ScriptLine.parseTime(times[0]), ScriptLine.parseTime(times[1])));
             }
         }
-        return new ReadView(line.time("read"), resolved, committed, line.has("ignore_locks"));
+        return new ReadView(
+                line.time("read"),
+                resolved,
+                committed,
+                new RegionFaults(line.has("ignore_locks"), faults.disabled()),
+                decided,
+                line.time("awaited", Timestamp.MAX));
     }
 
     private List<String> state() {
@@ -390,7 +475,10 @@ final class ScriptWorld {
                         assertThat(
                                         locked.put(
                                                 info,
-                                                "lock " + show(info) + value(lock.shortValue())))
+                                                "lock "
+                                                        + show(info)
+                                                        + value(lock.shortValue())
+                                                        + place(lock)))
                                 .as("a transaction has one lock on a key")
                                 .isNull();
                     }
@@ -428,6 +516,11 @@ final class ScriptWorld {
             }
         }
         return out.isEmpty() ? List.of("nothing") : out;
+    }
+
+    private static String place(LockRecord lock) {
+        Timestamp floor = lock.queueFloor();
+        return floor == null ? "" : " queued floor=" + ScriptLine.show(floor);
     }
 
     private static EngineSnapshot.Cursor all(EngineSnapshot snapshot, Family family) {
@@ -485,6 +578,7 @@ final class ScriptWorld {
                             + ScriptLine.show(async.lock().minCommit())
                             + " secondaries="
                             + async.secondaries().stream().map(ByteSlice::toUtf8).toList();
+            case TxnStatus.Queued queued -> "queued behind " + show(queued.first());
             case TxnStatus.RolledBack _ -> "rolled back";
             case TxnStatus.PessimisticLockGone _ -> "pessimistic lock gone";
             case TxnStatus.Missing _ -> "missing";

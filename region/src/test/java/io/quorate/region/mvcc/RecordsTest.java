@@ -11,8 +11,10 @@ import io.quorate.region.api.RowLock;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RecordsTest {
@@ -31,7 +33,7 @@ class RecordsTest {
                             RowLock.of(kind),
                             CommitProtocol.TWO_PHASE,
                             List.of());
-            assertThat(LockRecord.decode(lock.encode())).isEqualTo(lock);
+            assertThat(LockRecord.decodeAll(lock.encode())).containsExactly(lock);
         }
     }
 
@@ -49,11 +51,12 @@ class RecordsTest {
                         RowLock.NO_KEY_UPDATE,
                         CommitProtocol.TWO_PHASE,
                         List.of(),
-                        true);
+                        true,
+                        null);
         LockRecord pushed = lock.withMinCommit(new Timestamp(15));
 
         assertThat(pushed.isNewKey()).isTrue();
-        assertThat(LockRecord.decode(pushed.encode())).isEqualTo(pushed);
+        assertThat(LockRecord.decodeAll(pushed.encode())).containsExactly(pushed);
     }
 
     @Test
@@ -86,7 +89,7 @@ class RecordsTest {
                         .encode()
                         .toByteArray();
         lock[0] = 99;
-        assertThatThrownBy(() -> LockRecord.decode(ByteSlice.wrap(lock)))
+        assertThatThrownBy(() -> LockRecord.decodeAll(ByteSlice.wrap(lock)))
                 .isInstanceOf(CorruptBytes.class)
                 .hasMessageContaining("version 99");
     }
@@ -147,7 +150,83 @@ class RecordsTest {
                                 List.of())
                         .withMode(RowLock.KEY_SHARE);
         ByteSlice stored = LockRecord.encode(List.of(shared, put));
-        assertThat(LockRecord.decode(stored)).isEqualTo(put);
         assertThat(LockRecord.decodeAll(stored)).containsExactly(put, shared);
+    }
+
+    @Test
+    void aQueueIsStoredInVersionThreeAndLeavesVersionTwoBehind() {
+        LockRecord first = asyncPut(10, null);
+        LockRecord queued = asyncPut(8, new Timestamp(11));
+        String rest =
+                "0170"
+                        + "64"
+                        + "0000000000000000"
+                        + "0000000000000021"
+                        + "010176"
+                        + "03"
+                        + "03"
+                        + "00";
+
+        ByteSlice stored = LockRecord.encode(List.of(first, queued));
+
+        assertThat(HexFormat.of().formatHex(stored.toByteArray()))
+                .isEqualTo(
+                        "030201"
+                                + "01000000000000000a"
+                                + rest
+                                + "000000000000000b"
+                                + "010000000000000008"
+                                + rest);
+        assertThat(LockRecord.decodeAll(stored)).containsExactly(first, queued);
+        assertThat(HexFormat.of().formatHex(queued.promoted().encode().toByteArray()))
+                .isEqualTo("0201" + "010000000000000008" + rest);
+    }
+
+    @Test
+    void aKeyHasExactlyOneFirstLock() {
+        assertThatThrownBy(() -> LockRecord.encode(List.of(asyncPut(10, null), asyncPut(12, null))))
+                .hasMessageContaining("one first lock");
+        assertThatThrownBy(() -> asyncPut(12, new Timestamp(11)).encode())
+                .hasMessageContaining("one first lock");
+    }
+
+    @Test
+    void aQueueIsFullAtSixtyFourLocksOrSixteenKibibytes() {
+        List<LockRecord> locks = new ArrayList<>(List.of(asyncPut(2, null)));
+        KeyLocks key = new KeyLocks(ByteSlice.EMPTY, locks, List.of());
+        while (!key.isQueueFull()) {
+            locks.add(asyncPut(2 + 2L * locks.size(), new Timestamp(1)));
+        }
+        assertThat(locks).hasSize(64);
+
+        locks.clear();
+        while (!key.isQueueFull()) {
+            locks.add(
+                    asyncPut(
+                            2 + 2L * locks.size(),
+                            locks.isEmpty() ? null : new Timestamp(1),
+                            "v".repeat(1_000)));
+        }
+        assertThat(locks).hasSize(16);
+    }
+
+    private static LockRecord asyncPut(long start, @Nullable Timestamp queueFloor) {
+        return asyncPut(start, queueFloor, "v");
+    }
+
+    private static LockRecord asyncPut(long start, @Nullable Timestamp queueFloor, String value) {
+        return new LockRecord(
+                LockKind.PUT,
+                new Timestamp(start),
+                ByteSlice.utf8("p"),
+                100,
+                Timestamp.ZERO,
+                new Timestamp(33),
+                ByteSlice.utf8(value),
+                RowLock.NO_KEY_UPDATE,
+                CommitProtocol.ASYNC,
+                List.of(),
+                false,
+                queueFloor);
     }
 }

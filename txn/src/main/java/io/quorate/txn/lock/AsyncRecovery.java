@@ -24,11 +24,12 @@ import java.util.function.Supplier;
 /// | Every key is prewritten | The primary is committed at the highest minimum commit timestamp. |
 /// | A key is not, and the primary's time has run out | That key gets a rollback record, then the primary. |
 /// | A key is not, and there is time left | The transaction is live, and that key's region commits it after the caller. |
+/// | A lock is queued | The locks ahead of it are resolved, which promotes it or rolls it back. |
 ///
 /// Nobody acts on a verdict before the primary has its record. That lets a coordinator that missed an answer, and has
 /// told its client nothing yet, roll the primary back as in two-phase commit: whichever comes first there is the outcome.
 /// A coordinator that has permitted its leader to decide the commit runs this recovery instead.
-record AsyncRecovery(RegionCalls calls) {
+record AsyncRecovery(RegionCalls calls, LockQueues queues) {
     StatusAnswer decide(TxnStatus.Async status, Timestamp caller, Timestamp now) {
         LockInfo primary = status.lock();
         boolean isExpired = now.millis() - primary.start().millis() >= primary.ttlMillis();
@@ -45,7 +46,10 @@ record AsyncRecovery(RegionCalls calls) {
         Timestamp least = primary.minCommit();
         boolean isComplete = true;
         StatusAnswer failure = null;
-        for (SendResult sent : Fanout.all(calls.env(), "check-secondaries", checks)) {
+        List<SendResult> results = Fanout.all(calls.env(), "check-secondaries", checks);
+        for (int i = 0; i < results.size(); i++) {
+            // One queue after the other, since they mostly have the same transactions.
+            SendResult sent = queues.follow(results.get(i), checks.get(i));
             StatusAnswer asked = StatusAnswer.of(sent, caller);
             if (asked instanceof StatusAnswer.Decided(Decision decision)) {
                 return record(primary, decision);
@@ -68,15 +72,16 @@ record AsyncRecovery(RegionCalls calls) {
     private StatusAnswer record(LockInfo primary, Decision verdict) {
         Timestamp commit = verdict.commit();
         Delivery delivery =
-                calls.deliver(
-                        List.of(primary.key()),
-                        RegionCalls.TIMEOUT_NANOS,
-                        (header, keys) ->
-                                commit == null
-                                        ? new RegionRequest.Rollback(
-                                                header, keys, primary.start(), true)
-                                        : new RegionRequest.Commit(
-                                                header, keys, primary.start(), commit));
+                queues.deliver(() ->
+                        calls.deliver(
+                                List.of(primary.key()),
+                                RegionCalls.TIMEOUT_NANOS,
+                                (header, keys) ->
+                                        commit == null
+                                                ? new RegionRequest.Rollback(
+                                                        header, keys, primary.start(), true)
+                                                : new RegionRequest.Commit(
+                                                        header, keys, primary.start(), commit)));
         return switch (delivery) {
             case Delivery.Done() -> new StatusAnswer.Decided(verdict);
             case Delivery.Unanswered(String why) -> new StatusAnswer.Unreachable(why);

@@ -55,6 +55,7 @@ public final class LockResolver {
 
     private final RegionCalls calls;
     private final TimestampOracle oracle;
+    private final LockQueues queues = new LockQueues(this::resolveFirst);
     private final AsyncRecovery recovery;
     private final DecidedCache decided = new DecidedCache();
     private final StatusInquiries inquiries = new StatusInquiries(decided, this::askNow);
@@ -71,7 +72,7 @@ public final class LockResolver {
         this.calls = calls;
         this.oracle = oracle;
         this.leftOversUntilNanos = calls.env().clock().nanos();
-        this.recovery = new AsyncRecovery(calls);
+        this.recovery = new AsyncRecovery(calls, queues);
         this.resolvedCounter = calls.env().metrics().counter("quorate_txn_settled_locks_total");
     }
 
@@ -216,6 +217,26 @@ public final class LockResolver {
                 : act(met, asked, Timestamp.ZERO, List.of(met.key()));
     }
 
+    /// Resolves the first lock of a queue, without waiting for it to expire. All its prewrites were
+    /// appended before anybody queued behind it, so a missing one was lost with a leader.
+    ///
+    /// 1. The transaction loses its prewrite of another key.
+    /// 2. A successor locks that key, and queues behind the first lock.
+    /// 3. The repeated prewrite waits for the successor, while heartbeats keep both alive.
+    ///
+    /// The deadlock detector does not see the successor's wait, so only this rollback ends the cycle.
+    private Resolution resolveFirst(LockInfo first) {
+        Decision known = decided.get(first.start());
+        StatusAnswer asked =
+                known == null
+                        ? askAsIfExpired(first.primary(), first.start())
+                        : new StatusAnswer.Decided(known);
+        if (asked instanceof StatusAnswer.Decided(Decision decision)) {
+            decided.put(first.start(), decision);
+        }
+        return act(first, asked, Timestamp.ZERO, List.of(first.key()));
+    }
+
     /// @param read the timestamp of a reader; zero for a writer
     private Resolution resolve(LockInfo met, Timestamp read, List<ByteSlice> keys) {
         return act(met, inquiries.ask(met, read), read, keys);
@@ -269,18 +290,19 @@ public final class LockResolver {
 
     private StatusAnswer askPrimary(Question question) {
         SendResult sent =
-                calls.send(
-                        question.primary(),
-                        TIMEOUT_NANOS,
-                        header ->
-                                new RegionRequest.CheckTxnStatus(
-                                        header,
-                                        question.primary(),
-                                        question.start(),
-                                        question.caller(),
-                                        question.now(),
-                                        question.rollbackIfMissing(),
-                                        question.isPessimistic()));
+                queues.send(() ->
+                        calls.send(
+                                question.primary(),
+                                TIMEOUT_NANOS,
+                                header ->
+                                        new RegionRequest.CheckTxnStatus(
+                                                header,
+                                                question.primary(),
+                                                question.start(),
+                                                question.caller(),
+                                                question.now(),
+                                                question.rollbackIfMissing(),
+                                                question.isPessimistic())));
         return sent instanceof SendResult.Answered(RegionReply.Status(_, TxnStatus.Async async))
                 ? recovery.decide(async, question.caller(), question.now())
                 : StatusAnswer.of(sent, question.caller());
@@ -290,12 +312,13 @@ public final class LockResolver {
 
     private Resolution carryOut(LockInfo met, Decision decision, List<ByteSlice> keys) {
         Delivery delivery =
-                calls.deliver(
-                        keys,
-                        TIMEOUT_NANOS,
-                        (header, batch) ->
-                                new RegionRequest.ResolveLock(
-                                        header, batch, met.start(), decision.commit()));
+                queues.deliver(() ->
+                        calls.deliver(
+                                keys,
+                                TIMEOUT_NANOS,
+                                (header, batch) ->
+                                        new RegionRequest.ResolveLock(
+                                                header, batch, met.start(), decision.commit())));
         return cleared(delivery);
     }
 
@@ -306,13 +329,18 @@ public final class LockResolver {
         while (at != null) {
             KeyRange wanted = new KeyRange(at, null);
             KeyRange range = calls.firstRegion(wanted, false).range().intersect(wanted);
+            ByteSlice key = at;
             SendResult sent =
-                    calls.send(
-                            at,
-                            TIMEOUT_NANOS,
-                            header ->
-                                    new RegionRequest.ResolveRange(
-                                            header, range, met.start(), decision.commit()));
+                    queues.send(() ->
+                            calls.send(
+                                    key,
+                                    TIMEOUT_NANOS,
+                                    header ->
+                                            new RegionRequest.ResolveRange(
+                                                    header,
+                                                    range,
+                                                    met.start(),
+                                                    decision.commit())));
             switch (sent) {
                 case SendResult.Answered(Answer answer) -> {
                     RegionReply.Resolved done = RegionCalls.as(RegionReply.Resolved.class, answer);

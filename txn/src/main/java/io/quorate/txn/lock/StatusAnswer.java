@@ -43,6 +43,8 @@ sealed interface StatusAnswer {
                         case TxnStatus.PessimisticLockGone() -> new PessimisticLockGone();
                         case TxnStatus.Async _ ->
                                 throw Check.unreachable("an async commit is decided by its keys");
+                        case TxnStatus.Queued _ ->
+                                throw Check.unreachable("the locks ahead are resolved first");
                     };
             case SendResult.Regroup() -> new Unreachable("the region was split");
             case SendResult.Unavailable(String why) -> new Unreachable(why);

@@ -215,7 +215,7 @@ class NoticeFaultsTest {
             ByteSlice lock =
                     Objects.requireNonNull(
                             cluster.stores.node(LEADER).engine().get(Family.LOCK, HOT));
-            Timestamp start = LockRecord.decode(lock).start();
+            Timestamp start = LockRecord.decodeAll(lock).getFirst().start();
             ByteSlice scanned = key(0, "warm");
             ByteSlice committed = key(2, "warm");
 

@@ -30,13 +30,21 @@ public record LoggedChange(Kind kind, ByteSlice key, @Nullable ByteSlice value) 
             for (EngineBatch.Write write : logged.writes().writes()) {
                 ByteSlice record = write.value();
                 if (record != null && write.family() == Family.LOCK) {
-                    changes.add(of(write.key(), LockRecord.decode(record)));
+                    changes.add(of(write.key(), newestOf(LockRecord.decodeAll(record))));
                 } else if (record != null && write.family() == Family.WRITE) {
                     changes.add(of(VersionKey.userKey(write.key()), WriteRecord.decode(record)));
                 }
             }
         }
         return changes;
+    }
+
+    /// Returns the last lock of a key's queue. The entry only repeats those ahead of it.
+    private static LockRecord newestOf(List<LockRecord> locks) {
+        return locks.reversed().stream()
+                .filter(LockRecord::isQueued)
+                .findFirst()
+                .orElse(locks.getFirst());
     }
 
     private static LoggedChange of(ByteSlice key, LockRecord lock) {

@@ -407,6 +407,7 @@ public final class RegionRecovery {
         for (int place = 0; place < pieces.size(); place++) {
             survey(place);
         }
+        outcomes.decide();
         newest = Timestamp.of(newest.millis() + 1, 2);
     }
 
