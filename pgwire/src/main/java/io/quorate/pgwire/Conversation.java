@@ -75,16 +75,27 @@ final class Conversation {
         this.descriptions = descriptions;
         this.reported = reported;
         portals = new Portals(session);
-        copies = new CopyFlow(io, reply);
+        copies = new CopyFlow(io, reply, this::flush);
         pipeline = new MessagePipeline(session, io, this::find);
         session.setPipeline(pipeline);
+        session.holdOutputIn(reply);
         session.sendNoticesTo(notice -> {
             // During a stream, a ReplicationFlow may write from another thread.
             synchronized (reply) {
                 reply.notice(notice);
-                io.send(reply.buffer());
+                flush();
             }
         });
+    }
+
+    /// Sends the replies so far. Throws the error that must replace them if some are held, and rest
+    /// on a commit that was lost.
+    private void flush() {
+        if (reply.isHolding()) {
+            session.settle();
+        }
+        Check.that(!reply.isHolding(), "held replies are settled before they are sent");
+        io.send(reply.buffer());
     }
 
     /// Waits for the client's next message, and sends notifications meanwhile. Throws when an idle timeout expires or
@@ -103,7 +114,7 @@ final class Conversation {
                 return message;
             }
             sendNotifications();
-            io.send(reply.buffer());
+            flush();
             if (timeoutMillis > 0) {
                 leftNanos = timeoutNanos - (clock.nanos() - startNanos);
             }
@@ -136,7 +147,6 @@ final class Conversation {
         switch (message) {
             case FrontendMessage.Query query -> simpleQuery(query.sql());
             case FrontendMessage.Sync _ -> sync();
-            case FrontendMessage.Flush _ -> io.send(reply.buffer());
             case FrontendMessage.Terminate _, FrontendMessage.Gone _ -> {
                 return false;
             }
@@ -170,6 +180,7 @@ final class Conversation {
                     FrontendMessage.Execute _,
                     FrontendMessage.CloseStatement _,
                     FrontendMessage.ClosePortal _,
+                    FrontendMessage.Flush _,
                     FrontendMessage.Malformed _ ->
                     extended(message);
         }
@@ -201,7 +212,7 @@ final class Conversation {
             } catch (RuntimeException | Error failure) {
                 report(InternalErrors.ofStatement(failure));
                 skipping = true;
-                io.send(reply.buffer());
+                flush();
             }
         }
     }
@@ -302,6 +313,7 @@ final class Conversation {
                     portals.close(close.portal());
                     reply.bare('3');
                 }
+                case FrontendMessage.Flush _ -> flush();
                 case FrontendMessage.Malformed malformed -> {
                     if (malformed.type() == 'P') {
                         unnamed = null;
@@ -312,13 +324,14 @@ final class Conversation {
                         throw new QuorateException(
                                 ErrorCode.PROTOCOL_VIOLATION, "not an extended query message");
             }
+            if (reply.buffer().length() >= FLUSH_BYTES) {
+                flush();
+            }
         } catch (RuntimeException | Error failure) {
             report(InternalErrors.ofStatement(failure));
             skipping = true;
-        }
-        // An error goes out at once, because the Flush behind it is skipped.
-        if (skipping || reply.buffer().length() >= FLUSH_BYTES) {
-            io.send(reply.buffer());
+            // An error goes out at once, because the Flush behind it is skipped.
+            flush();
         }
     }
 
@@ -433,7 +446,7 @@ final class Conversation {
                             followEncoding();
                             reply.dataRow(portal.columns(), bound.resultFormats(), values);
                             if (reply.buffer().length() >= FLUSH_BYTES) {
-                                io.send(reply.buffer());
+                                flush();
                             }
                         });
         descriptions.forget();
@@ -485,11 +498,11 @@ final class Conversation {
         sendNotifications();
         sendChangedSettings();
         reply.readyForQuery(session.transactionStatus());
-        io.send(reply.buffer());
+        flush();
     }
 
-    private void report(QuorateException error) {
-        session.fail(error);
+    private void report(QuorateException cause) {
+        QuorateException error = session.fail(cause);
         sendNotices();
         if (error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
             // Nothing may go on from a transaction whose outcome nobody knows.
@@ -543,7 +556,7 @@ final class Conversation {
         for (Session.Notification notification : session.takeNotifications()) {
             reply.notification(notification);
             if (reply.buffer().length() >= FLUSH_BYTES) {
-                io.send(reply.buffer());
+                flush();
             }
         }
     }

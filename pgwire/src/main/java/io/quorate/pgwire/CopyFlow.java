@@ -24,10 +24,11 @@ final class CopyFlow {
     private final Runnable flush;
     private boolean lostSynchronization;
 
-    CopyFlow(ConnectionIo io, ReplyWriter reply) {
+    /// @param flush sends the replies
+    CopyFlow(ConnectionIo io, ReplyWriter reply, Runnable flush) {
         this.io = io;
         this.reply = reply;
-        flush = () -> io.send(reply.buffer());
+        this.flush = flush;
     }
 
     /// Whether a COPY was interrupted by a message that does not belong in it. The connection must end.
@@ -38,7 +39,7 @@ final class CopyFlow {
     /// Takes the client's data to its end and returns the command tag.
     String receive(CopyInSink sink) {
         reply.copyResponse('G', sink.binary(), sink.columnCount());
-        io.send(reply.buffer());
+        flush.run();
         while (true) {
             FrontendMessage message = io.nextOfStatement();
             switch (message) {
@@ -91,7 +92,7 @@ final class CopyFlow {
     String send(CopyOutSource source) {
         reply.copyResponse('H', source.binary(), source.columnCount());
         while (source.nextWhile(this::buffer)) {
-            io.send(reply.buffer());
+            flush.run();
         }
         reply.bare('c');
         return source.tag();

@@ -42,12 +42,23 @@ final class MessagePipeline implements Pipeline {
 
     @Override
     public Iterator<Upcoming> following(long waitNanos) {
-        return new Scan(waitNanos);
+        return new Scan(waitNanos, true);
+    }
+
+    @Override
+    public boolean reachesCommit() {
+        Scan unanswered = new Scan(0, false);
+        return Pipeline.reachesCommit(
+                unanswered,
+                () -> unanswered.isAtSync && session.transactionStatus() == TransactionStatus.IDLE);
     }
 
     private final class Scan implements Iterator<Upcoming> {
         /// The Parse messages passed so far, by the names of their statements.
         private final Map<String, FrontendMessage.Parse> parses = new HashMap<>();
+
+        /// Whether it goes on past a point at which the client gets answers.
+        private final boolean passesAnswers;
 
         private long waitNanos;
         private int statements;
@@ -55,7 +66,11 @@ final class MessagePipeline implements Pipeline {
         private @Nullable Upcoming found;
         private boolean isOver;
 
-        Scan(long waitNanos) {
+        /// Whether it has ended at a Sync, or at the end of a simple query.
+        private boolean isAtSync;
+
+        Scan(long waitNanos, boolean passesAnswers) {
+            this.passesAnswers = passesAnswers;
             this.waitNanos = waitNanos;
         }
 
@@ -82,8 +97,10 @@ final class MessagePipeline implements Pipeline {
             if (statements < rest.size()) {
                 return Upcoming.of(rest.get(statements++).text());
             }
+            isAtSync = true;
             // Outside a block each query commits.
-            return session.transactionStatus() == TransactionStatus.IN_TRANSACTION
+            return passesAnswers
+                            && session.transactionStatus() == TransactionStatus.IN_TRANSACTION
                             && io.peek(messages++, 0) instanceof FrontendMessage.Query query
                     ? Upcoming.of(query.sql())
                     : null;
@@ -104,7 +121,11 @@ final class MessagePipeline implements Pipeline {
                     }
                     case FrontendMessage.DescribePortal _, FrontendMessage.DescribeStatement _ -> {}
                     // The client may be waiting for answers now.
-                    case FrontendMessage.Flush _ -> waitNanos = 0;
+                    case FrontendMessage.Flush _ when passesAnswers -> waitNanos = 0;
+                    case FrontendMessage.Sync _ -> {
+                        isAtSync = true;
+                        return null;
+                    }
                     case null, default -> {
                         return null;
                     }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.SqlEngine;
+import io.quorate.sql.internal.login.LoginPath;
 import io.quorate.sql.script.LoneNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /// Starts a [PgServer] over an empty in-memory database, on a free port.
 final class TestServer {
@@ -19,6 +23,12 @@ final class TestServer {
     private TestServer() {}
 
     static PgServer start() {
+        return start(engine -> engine);
+    }
+
+    /// @param wrapping puts a stand-in around the engine
+    static <E extends SqlEngine & LoginPath.Source> PgServer start(
+            Function<QuorateSql, E> wrapping) {
         LoneNode node = new LoneNode();
         MachineEnv env =
                 MachineEnv.of(
@@ -30,7 +40,7 @@ final class TestServer {
                         });
         return PgServer.start(
                 env,
-                node.engine(),
+                wrapping.apply(node.engine()),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
                 Integer.MAX_VALUE,

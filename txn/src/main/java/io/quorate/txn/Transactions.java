@@ -108,6 +108,11 @@ public final class Transactions implements TransactionManager {
     }
 
     @Override
+    public TxnFaults faults() {
+        return services.faults();
+    }
+
+    @Override
     public void setAgeLimit(LongSupplier seconds) {
         services.running().setAgeLimit(seconds);
     }

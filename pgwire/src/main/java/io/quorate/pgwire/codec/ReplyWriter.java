@@ -6,6 +6,7 @@ import io.quorate.common.codec.PiecedBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.text.CharacterEncoding;
+import io.quorate.sql.api.HeldOutput;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
@@ -14,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Appends backend messages to a buffer. One buffer holds many replies; who owns it decides when it
-/// goes out.
-public final class ReplyWriter {
+/// goes out, but must not send it while [a part is held][#isHolding].
+public final class ReplyWriter implements HeldOutput {
     private static final int NONE = -1;
 
     /// A row is held in memory until it is sent.
@@ -26,6 +27,10 @@ public final class ReplyWriter {
 
     private final ByteWriter out;
     private int unfinished = NONE;
+
+    /// Where the held replies begin.
+    private int held = NONE;
+
     private CharacterEncoding encoding = CharacterEncoding.UTF8;
 
     public ReplyWriter(ByteWriter out) {
@@ -34,6 +39,29 @@ public final class ReplyWriter {
 
     public ByteWriter buffer() {
         return out;
+    }
+
+    public boolean isHolding() {
+        return held != NONE;
+    }
+
+    @Override
+    public void hold() {
+        held = unfinished == NONE ? out.length() : unfinished;
+    }
+
+    @Override
+    public void release() {
+        held = NONE;
+    }
+
+    @Override
+    public void discard() {
+        if (held != NONE) {
+            out.truncate(held);
+            held = NONE;
+            unfinished = NONE;
+        }
     }
 
     /// Chooses the encoding of the messages that follow. A message with a character that it lacks
@@ -220,8 +248,10 @@ public final class ReplyWriter {
         });
     }
 
-    /// As in PostgreSQL, an error that the client's encoding cannot express becomes 22P05.
+    /// Writes an error in place of the held replies. As in PostgreSQL, an error that the client's
+    /// encoding cannot express becomes 22P05.
     public void error(String severity, QuorateException error) {
+        discard();
         try {
             errorFields(severity, error);
         } catch (QuorateException untranslatable) {
@@ -251,6 +281,7 @@ public final class ReplyWriter {
 
     /// An error that is known by its SQLSTATE only.
     public void error(String severity, String sqlState, String message) {
+        discard();
         int start = begin('E');
         field('S', severity);
         field('V', severity);

@@ -20,6 +20,10 @@ public record TxnFaults(boolean readLatest, boolean lostSecondary, Set<Rule> dis
         SAVEPOINT_KEEPS_DEPENDENCIES,
         /// A gateway rolls back a commit that its leader may have decided only if a key is missing.
         WHOLE_COMMIT_IS_RECOVERED,
+        /// Rows reach a client only when the pending versions of their transaction are committed.
+        ROWS_SETTLE,
+        /// A tag that counts no row waits as rows do.
+        EMPTY_COUNT_SETTLES,
     }
 
     public TxnFaults(boolean readLatest, boolean lostSecondary) {

@@ -4,6 +4,7 @@ import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.PageLoader;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitGraph;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -43,6 +44,9 @@ public interface TransactionManager {
     ///
     /// @return frees the copies, when the node stops
     Runnable copyReferenceTables(ReferenceTables.Source catalog, ReferenceLocks locks);
+
+    /// The rules that a test has switched off, some of which the callers of transactions keep.
+    TxnFaults faults();
 
     /// For bulk loads.
     PageLoader loader();

@@ -13,6 +13,11 @@ public interface Prepared {
 
     boolean returnsRows();
 
+    /// The statement's SQL; empty if it is not known.
+    default String text() {
+        return "";
+    }
+
     /// True for a statement of nothing.
     boolean isEmpty();
 }

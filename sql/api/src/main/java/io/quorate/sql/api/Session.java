@@ -56,6 +56,15 @@ public interface Session extends AutoCloseable {
     /// statement.
     default void setPipeline(Pipeline pipeline) {}
 
+    /// Lets the session give out rows and tags before they may be sent. The caller must then call
+    /// [#settle] before it sends anything. Without this call, the session waits before it gives
+    /// them out.
+    default void holdOutputIn(HeldOutput output) {}
+
+    /// Waits until the [held output][HeldOutput] may be sent. If this throws, [#fail] drops it.
+    /// [#sync] settles too, and so does [#fail(QuorateException)].
+    default void settle() {}
+
     /// Makes a portal that can be executed. `binary` says of each value whether it is in the type's
     /// binary form; null values are SQL's NULL.
     Portal bind(Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary);
@@ -98,9 +107,11 @@ public interface Session extends AutoCloseable {
     /// Marks the transaction as failed after an error; an implicit one is rolled back now.
     void fail();
 
-    /// As [#fail()], with the error that the client is sent, for the records of failed statements.
-    default void fail(QuorateException error) {
+    /// As [#fail()], with the error, for the records of failed statements. Returns the error to send.
+    /// That is another one if it replaces [held output][HeldOutput].
+    default QuorateException fail(QuorateException error) {
         fail();
+        return error;
     }
 
     TransactionStatus transactionStatus();

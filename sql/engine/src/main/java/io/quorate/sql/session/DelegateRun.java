@@ -89,6 +89,7 @@ final class DelegateRun {
                     : commit(whole);
         } finally {
             parts.session().transactions().completion().rollback();
+            parts.session().transactions().settlement().forgetEnded();
             parts.workspaces().closeAll();
             parts.claim().endStatement(false);
             parts.claim().release();

@@ -202,6 +202,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
     }
 
     Result run(Call call) {
+        transactions.settlement().beginStatement(request.acceptance());
         Result result =
                 switch (call.kind()) {
                     case PLANNED -> runPlanned(call);
@@ -241,7 +242,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
     private Result endUtility(Call call, int rowCount, ByteSlice rows) {
         requireTransferable();
         ByteSlice changes = endStatement(call, !transactions.deferred().isEmpty());
-        return new Result(0, rowCount, rows, ByteSlice.EMPTY, changes, false, null);
+        return new Result(0, false, rowCount, rows, ByteSlice.EMPTY, changes, false, null);
     }
 
     private Result runPlanned(Call call) {
@@ -266,6 +267,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
         DeferredChecks.Mark earlierChecks = transactions.deferred().mark();
         beginStatement(call, plan.locks().all());
         long affectedRows;
+        boolean isCountDurable;
         try (StatementResult result = parts.runner().run(statement, false, Forwarding.NONE)) {
             // A query with more rows than the client fetches has to stay open.
             int rowsMax =
@@ -276,6 +278,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
                 throw Restart.NEEDS_GATEWAY.error();
             }
             affectedRows = result.affectedRows();
+            isCountDurable = result.isCountDurable();
         }
         parts.claim().endStatement(true);
         requireTransferable();
@@ -290,6 +293,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
         rowBytesLeft -= rows.length() + checks.length() + changes.length();
         return new Result(
                 affectedRows,
+                isCountDurable,
                 rows.count(),
                 rows.bytes(),
                 checks,

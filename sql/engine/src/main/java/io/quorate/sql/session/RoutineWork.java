@@ -127,7 +127,12 @@ final class RoutineWork extends DelegateWork {
                 !BodyRules.mayHandle(visible, transactions)
                         || BodyRules.mayComeFromDelegate(visible)
                         || (whole() != null && visible.code() == ErrorCode.SERIALIZATION_FAILURE);
-        return runsAgain ? null : ClientError.of(visible);
+        if (runsAgain) {
+            return null;
+        }
+        // The gateway cannot settle for a whole transaction, so an unsettled error stays here.
+        QuorateException settled = transactions.settlement().settled(visible);
+        return transactions.settlement().hasDependencies() ? null : ClientError.of(settled);
     }
 
     @Override

@@ -154,6 +154,7 @@ final class SessionParts implements AutoCloseable {
                                 .extension(AvailableExtension.VECTOR.sqlName())
                         != null);
         notices.undoOnRetry(transactions.undo());
+        notices.settleBy(transactions.settlement()::beforeEffect);
         transactions
                 .undo()
                 .register(

@@ -9,6 +9,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.text.CharacterEncoding;
 import io.quorate.common.trace.TraceLevel;
 import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.api.HeldOutput;
 import io.quorate.sql.api.Pipeline;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
@@ -32,6 +33,7 @@ import io.quorate.sql.session.forward.ForwardingNode;
 import io.quorate.sql.session.portal.BoundPortal;
 import io.quorate.sql.session.portal.Cursors;
 import io.quorate.sql.session.portal.RowPortals;
+import io.quorate.sql.session.portal.SettlingPortal;
 import io.quorate.sql.session.portal.TimedPortal;
 import io.quorate.sql.session.prepared.CachedPlans;
 import io.quorate.sql.session.prepared.FunctionCallQuery;
@@ -54,6 +56,7 @@ import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.state.TransactionTimeout;
 import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.Settlement;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.utility.StatementDispatcher;
 import io.quorate.sql.type.value.HeapSize;
@@ -81,6 +84,7 @@ public final class SqlSession implements ReplicationSession {
     private final SessionMemory memory;
     private final SessionParts parts;
     private final SessionTransaction transactions;
+    private final Settlement settlement;
     private final SessionScope session;
     private final StringSyntax strings;
     private final Forwarder forwarder;
@@ -145,6 +149,7 @@ public final class SqlSession implements ReplicationSession {
         session = parts.session();
         strings = new StringSyntax(session.settings());
         transactions = session.transactions();
+        settlement = transactions.settlement();
         transactionTimeout =
                 new TransactionTimeout(
                         services.env(), login.client(), session.settings(), transactions.block());
@@ -206,6 +211,17 @@ public final class SqlSession implements ReplicationSession {
     @Override
     public void setPipeline(Pipeline pipeline) {
         forwarder.setPipeline(pipeline);
+        settlement.setPipeline(pipeline);
+    }
+
+    @Override
+    public void holdOutputIn(HeldOutput output) {
+        settlement.holdOutputIn(output);
+    }
+
+    @Override
+    public void settle() {
+        settlement.settleOutput();
     }
 
     SessionParts parts() {
@@ -258,6 +274,7 @@ public final class SqlSession implements ReplicationSession {
         if (replication == null || !ReplicationCommands.isCommand(text)) {
             return null;
         }
+        settlement.beforeEffect();
         activity.receives(text);
         return replication.run(text);
     }
@@ -328,6 +345,7 @@ public final class SqlSession implements ReplicationSession {
 
     @Override
     public Prepared prepare(String name, String sql, int[] parameterTypes) {
+        settlement.settleOutput();
         named.requireFree(name);
         StatementHandle handle = parse(sql, parameterTypes);
         named.add(name, handle, sql, transactions.clock().nowMicros(), false);
@@ -471,6 +489,8 @@ public final class SqlSession implements ReplicationSession {
     public void deallocate(String name) {
         if (name.isEmpty()) {
             memory.forgetUnnamed();
+        } else {
+            settlement.settleOutput();
         }
         named.remove(name);
     }
@@ -538,7 +558,9 @@ public final class SqlSession implements ReplicationSession {
 
     /// A portal for a statement that the client itself sent, which counts in `pg_stat_statements` and the audit log.
     private Portal monitoredPortal(StatementHandle handle, @Nullable Object[] parameters) {
-        Portal portal = dispatcher.portal(handle, parameters);
+        SettlingPortal portal =
+                new SettlingPortal(
+                        transactions, runner, handle, () -> dispatcher.portal(handle, parameters));
         return audit.watch(
                 handle.isEmpty() || recorder == null
                         ? portal
@@ -638,6 +660,7 @@ public final class SqlSession implements ReplicationSession {
             if (!transactions.block().isExplicit()) {
                 commitImplicit();
             }
+            settlement.settleOutput();
         } finally {
             endStatements(false);
         }
@@ -663,12 +686,14 @@ public final class SqlSession implements ReplicationSession {
     }
 
     @Override
-    public void fail(QuorateException error) {
+    public QuorateException fail(QuorateException cause) {
         try {
+            QuorateException error = settlement.settled(cause);
             audit.failed(error);
             if (recorder != null) {
                 Cancellation.ignore(() -> recorder.recordFailure(error));
             }
+            return error;
         } finally {
             fail();
         }
@@ -693,6 +718,10 @@ public final class SqlSession implements ReplicationSession {
         parts.workspaces().endStatements();
         parts.slots().endStatements();
         forwarder.endRequest();
+        settlement.stopAccepting();
+        // Output is held at this point only if settling has failed.
+        settlement.discardOutput();
+        settlement.forgetEnded();
         session.usage().publish();
         if (!transactions.block().isExplicit()) {
             session.usage().publishCreated();

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.LockRowsOperator;
 import io.quorate.sql.exec.expression.PlanCompiler;
+import io.quorate.sql.exec.route.CountBasis;
 import io.quorate.sql.exec.runtime.Evaluators;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.GivenRows;
@@ -36,6 +37,7 @@ public final class CompiledPlan {
     private final PlanTriggers triggers;
     private final PlanLocks locks;
     private final boolean mayRunVolatileRoutine;
+    private final CountBasis countBasis;
     private final List<TableDescriptor> tablesWithVersions;
     private final CacheMap<Object, CompiledPlan> variants =
             new CacheMap<>(variant -> variant.variants().clear());
@@ -69,6 +71,7 @@ public final class CompiledPlan {
                         || evaluators.callsVolatileRoutine()
                         || reads.foundRoutine(routine ->
                                 routine.attributes().volatility() != Volatility.IMMUTABLE);
+        this.countBasis = CountBasis.of(physical, mayRunVolatileRoutine);
     }
 
     public PhysicalPlan physical() {
@@ -130,6 +133,10 @@ public final class CompiledPlan {
     /// statement, so the statement cannot leave its row locks to its commit.
     public boolean mayRunVolatileRoutine() {
         return mayRunVolatileRoutine;
+    }
+
+    public CountBasis countBasis() {
+        return countBasis;
     }
 
     /// Whether computing rows before they are needed changes neither them nor anything else.

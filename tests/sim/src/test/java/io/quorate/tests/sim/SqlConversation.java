@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ public final class SqlConversation implements AutoCloseable {
     private static final int INT4_OID = 23;
 
     private final Session session;
+    private final Outbox outbox;
 
     /// Of the prepared statements, by their texts.
     private final Map<String, String> names = new HashMap<>();
@@ -52,12 +54,26 @@ public final class SqlConversation implements AutoCloseable {
 
     public SqlConversation(Session session) {
         this.session = session;
-        session.setPipeline(_ -> {
-            Runnable due = beforeLookAhead;
-            beforeLookAhead = () -> {};
-            due.run();
-            return following.get();
-        });
+        outbox = Outbox.of(session);
+        session.setPipeline(
+                new Pipeline() {
+                    @Override
+                    public Iterator<Upcoming> following(long waitNanos) {
+                        Runnable due = beforeLookAhead;
+                        beforeLookAhead = () -> {};
+                        due.run();
+                        return following.get();
+                    }
+
+                    @Override
+                    public boolean reachesCommit() {
+                        return Pipeline.reachesCommit(
+                                following.get(),
+                                () ->
+                                        session.transactionStatus()
+                                                == Session.TransactionStatus.IDLE);
+                    }
+                });
     }
 
     /// Runs once, in the session's thread, when it next asks for the rest of a pipeline.
@@ -112,6 +128,27 @@ public final class SqlConversation implements AutoCloseable {
         return session.attend(() -> carryOut(statement, sent, Stream.empty()));
     }
 
+    /// Binds a query to a named portal, and fetches its first row.
+    public List<@Nullable Object[]> fetchFirst(String sql) {
+        return session.attend(() -> {
+            List<@Nullable Object[]> rows = new ArrayList<>();
+            try {
+                Portal portal =
+                        session.bind(
+                                "first",
+                                session.prepare(sql, new int[0]),
+                                List.of(),
+                                new boolean[0]);
+                session.expectSync();
+                portal.execute(1, row -> outbox.send(() -> rows.add(row)));
+                session.sync();
+            } catch (QuorateException error) {
+                throw failed(error);
+            }
+            return rows;
+        });
+    }
+
     /// Prepares a named statement without running it.
     public void prepare(String name, String sql) {
         session.attend(() -> {
@@ -143,17 +180,29 @@ public final class SqlConversation implements AutoCloseable {
         List<@Nullable Object[]> rows = new ArrayList<>();
         try (Portal portal = session.bind(statement.get(), values, new boolean[values.size()])) {
             session.expectSync();
-            if (portal.execute(0, rows::add) instanceof Portal.Outcome.CopyIn(CopyInSink sink)) {
+            if (execute(portal, rows) instanceof Portal.Outcome.CopyIn(CopyInSink sink)) {
                 copyData.map(ByteSlice::utf8).forEach(sink::data);
                 sink.finish();
             }
+            if (session.transactionStatus() != Session.TransactionStatus.IDLE) {
+                session.settle();
+            }
         } catch (QuorateException error) {
-            session.fail(error);
-            session.sync();
-            throw error;
+            throw failed(error);
         }
         session.sync();
         return rows;
+    }
+
+    private Portal.Outcome execute(Portal portal, List<@Nullable Object[]> rows) {
+        return portal.execute(0, row -> outbox.send(() -> rows.add(row)));
+    }
+
+    /// Brings the session to its sync point, and returns the error that the client gets.
+    private QuorateException failed(QuorateException error) {
+        QuorateException sent = session.fail(error);
+        session.sync();
+        return sent;
     }
 
     /// Runs statements as a client's pipeline: one request, and one Sync at its end. Returns the rows of each.
@@ -225,15 +274,13 @@ public final class SqlConversation implements AutoCloseable {
                         if (rest.isEmpty()) {
                             session.expectSync();
                         }
-                        Portal.Outcome outcome = portal.execute(0, rows::add);
-                        results.accept(rows, ((Portal.Outcome.Complete) outcome).tag());
+                        String tag = ((Portal.Outcome.Complete) execute(portal, rows)).tag();
+                        outbox.send(() -> results.accept(rows, tag));
                     }
                 }
                 session.sync();
             } catch (QuorateException error) {
-                session.fail(error);
-                session.sync();
-                throw error;
+                throw failed(error);
             } finally {
                 following = Collections::emptyIterator;
             }
@@ -254,6 +301,11 @@ public final class SqlConversation implements AutoCloseable {
     /// The messages of the notices since the last call.
     public List<String> takeNotices() {
         return session.takeNotices().stream().map(Session.Notice::message).toList();
+    }
+
+    /// Passes the messages of later notices on as they are raised, as a connection does.
+    public void sendNoticesTo(Consumer<String> client) {
+        session.sendNoticesTo(notice -> client.accept(notice.message()));
     }
 
     /// From any thread: ends the statement that runs.

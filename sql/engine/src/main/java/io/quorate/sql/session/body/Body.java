@@ -598,6 +598,8 @@ final class Body implements BodyRunner {
         ClientStatements client = bodies.client();
         if (BodyRunner.needsSession(statement.tree())) {
             transactions.starter().requireGateway();
+            transactions.settlement().beforeEffect();
+            transactions.settlement().stopAccepting();
         }
         BodyRules.requireAllowed(statement);
         requireWrites(() -> BodyRules.commandOf(statement));
@@ -922,6 +924,8 @@ final class Body implements BodyRunner {
             runner.commits().commit();
         } else {
             transactions.completion().rollback();
+            // The routine's variables outlast the transaction.
+            transactions.settlement().beforeEffect();
         }
         modes.forEach((name, value) ->
                 settings.set(name, value, true, Settings.Phase.BEFORE_FIRST_QUERY));

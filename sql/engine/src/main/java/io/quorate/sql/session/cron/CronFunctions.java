@@ -48,6 +48,7 @@ public final class CronFunctions implements Language {
     public @Nullable Object call(
             TypedRoutine routine, @Nullable Object[] arguments, BodyRunner runner) {
         session.transactions().starter().requireGateway();
+        session.transactions().settlement().beforeEffect();
         Call call =
                 new Call(session.principal(), CronInstallation.require(session.schema()), runner);
         @Nullable String[] texts = new String[6];

@@ -118,12 +118,14 @@ public sealed interface ForwardReply {
 
     /// The result of one statement.
     ///
+    /// @param isCountDurable whether it would have changed as many rows without pending versions
     /// @param rows as [RowBytes] writes them
     /// @param checks that a leaf has deferred
     /// @param changes that a leaf has made to published tables
     /// @param hadCustomPlan whether this run had a plan for its values
     record Result(
             long affectedRows,
+            boolean isCountDurable,
             int rowCount,
             ByteSlice rows,
             ByteSlice checks,

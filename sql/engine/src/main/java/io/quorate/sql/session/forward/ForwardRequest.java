@@ -6,6 +6,7 @@ import io.quorate.common.codec.Tag;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.session.runner.SequenceState;
+import io.quorate.sql.session.transaction.Settlement.Acceptance;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clockMicros the gateway's `clock_timestamp()`
 /// @param limitMillis how long one statement may run; [#NO_LIMIT] in a routine run
 /// @param mayQueue whether it has one statement, which the gateway sends again if that is [queued][ForwardReply.Refusal#QUEUED]
+/// @param acceptance which of the statements may lock pending versions
 /// @param explain the format of a report that is wanted in place of rows
 /// @param routedBy absent for a sibling, which stays on its node
 public record ForwardRequest(
@@ -32,6 +34,7 @@ public record ForwardRequest(
         Scope scope,
         long limitMillis,
         boolean mayQueue,
+        Acceptance acceptance,
         List<Call> calls,
         PlanReport.@Nullable Format explain,
         @Nullable RoutedBy routedBy) {

@@ -34,6 +34,7 @@ record Located(Invocation invocation, CompiledPlan plan, @Nullable Home home, Ne
                 ranOn,
                 RowBytes.read(RowBytes.typesOf(plan.physical()), result.rowCount(), result.rows()),
                 result.affectedRows(),
+                result.isCountDurable(),
                 result.report());
     }
 }

@@ -227,6 +227,7 @@ final class RequestSender {
                 scope,
                 batch.isRoutineRun() ? ForwardRequest.NO_LIMIT : limitMillis(),
                 batch.mayQueue(),
+                transactions.settlement().acceptance(),
                 calls,
                 explain,
                 routedBy);

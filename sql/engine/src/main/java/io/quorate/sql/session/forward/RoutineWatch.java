@@ -133,6 +133,7 @@ final class RoutineWatch {
         session.usage().tally().addAll(usageBefore);
         notices.expectRepetition();
         stop();
+        transactions.settlement().forgetEnded();
         return Check.present(target, "it has decided to move");
     }
 }

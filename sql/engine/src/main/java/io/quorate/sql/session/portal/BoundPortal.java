@@ -87,7 +87,8 @@ public final class BoundPortal extends NamedPortal {
                 remainder == null
                         ? source.execute(rowsMax, counting)
                         : replay(remainder, rowsMax, counting);
-        if (outcome instanceof Outcome.Suspended) {
+        // A statement that is its own transaction may have committed, which closes its portal.
+        if (outcome instanceof Outcome.Suspended && isOpen()) {
             keepSuspended();
         }
         if (returnsRows() || statement().isEmpty()) {

@@ -162,6 +162,7 @@ public final class RowPortal implements QueryPortal {
     private void begin(StatementResult begun) {
         result = begun;
         affectedRows = begun.affectedRows();
+        runner.noteResult(begun);
         isBegun = true;
     }
 

@@ -8,7 +8,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.CopyOutSource;
-import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.internal.trace.Origin;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Measures a client's statement and reports it once, when it completes, fails or is closed half read. The time in
 /// which the client neither fetches rows nor sends COPY data does not count.
 public final class TimedPortal implements QueryPortal {
-    private final Portal source;
+    private final SettlingPortal source;
     private final StatementHandle handle;
     private final Origin origin;
     private final StatementKey key;
@@ -48,8 +47,11 @@ public final class TimedPortal implements QueryPortal {
     private long rowsFetched;
     private boolean isReported;
 
+    /// Also set during an execution, by a statement that ends its transaction.
+    private boolean isClosed;
+
     public TimedPortal(
-            Portal source,
+            SettlingPortal source,
             StatementHandle handle,
             Origin origin,
             Clock clock,
@@ -74,6 +76,9 @@ public final class TimedPortal implements QueryPortal {
             case Outcome.Suspended _ -> {
                 endExecution(null);
                 rowsFetched += rowsMax;
+                if (isClosed) {
+                    report(rowsFetched, null);
+                }
             }
             case Outcome.Empty _ -> endExecution(null);
             case Outcome.CopyIn(CopyInSink in) -> {
@@ -88,12 +93,12 @@ public final class TimedPortal implements QueryPortal {
 
     @Override
     public void declare() {
-        ((QueryPortal) source).declare();
+        source.declare();
     }
 
     @Override
     public boolean isStable() {
-        return source instanceof QueryPortal query && query.isStable();
+        return source.isStable();
     }
 
     @Override
@@ -113,6 +118,7 @@ public final class TimedPortal implements QueryPortal {
 
     @Override
     public void close() {
+        isClosed = true;
         source.close();
         if (rowsFetched > 0) {
             report(rowsFetched, null);
@@ -171,7 +177,8 @@ public final class TimedPortal implements QueryPortal {
         endExecution(sqlState);
         if (!isReported && cost != null) {
             isReported = true;
-            CompiledPlan plan = source instanceof RowPortal ran ? ran.statement().lastPlan() : null;
+            CompiledPlan plan =
+                    source.source() instanceof RowPortal ran ? ran.statement().lastPlan() : null;
             recorder.record(
                     new StatementRun(
                             key,

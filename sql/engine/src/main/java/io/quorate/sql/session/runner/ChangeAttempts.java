@@ -57,6 +57,9 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     private boolean isCommitting;
     private long affectedRows;
 
+    /// The count of the last run that found its rows among durable versions; -1 if there is none.
+    private long durableCount = -1;
+
     ChangeAttempts(
             StatementRunner runner,
             SessionTransaction transactions,
@@ -105,14 +108,30 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                 isCommitting = true;
                 completion.commitAlone();
             }
-            return new StatementResult.Change(context, returned, affectedRows, commitsItself);
+            runner.retries().settleNotices();
+            return new StatementResult.Change(
+                    context,
+                    returned,
+                    affectedRows,
+                    isCountDurable(admitted.plan()),
+                    commitsItself);
         } catch (RuntimeException | Error failure) {
             context.close();
             throw failure;
         }
     }
 
+    private boolean isCountDurable(CompiledPlan plan) {
+        return switch (plan.countBasis()) {
+            case KEYS -> true;
+            case SNAPSHOT -> affectedRows == durableCount;
+            case LOCKED_VALUES -> false;
+        };
+    }
+
     private HeldRows execute(CompiledPlan plan, ExecutionContext context) {
+        // A snapshot shows no pending version, but kept rows and the transaction's writes may.
+        boolean readsDurable = !context.transaction().hasDependencies();
         HeldRows rows = context.workspace().holdRows();
         context.transaction()
                 .statement()
@@ -121,7 +140,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                         () -> {
                             try {
                                 affectedRows = change(plan, context, rows);
-
+                                durableCount = readsDurable ? affectedRows : durableCount;
                             } catch (QuorateException error) {
                                 // PostgreSQL meets a duplicate before it looks at the next row, or
                                 // at a foreign key.

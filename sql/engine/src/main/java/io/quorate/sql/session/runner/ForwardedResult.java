@@ -17,6 +17,7 @@ public record ForwardedResult(
         NodeId node,
         Iterator<@Nullable Object[]> rows,
         long affectedRows,
+        boolean isCountDurable,
         @Nullable PlanReport explained)
         implements StatementResult, Forwarding.Attempt {
     public PlanReport report() {

@@ -49,6 +49,11 @@ final class RetryLoop {
         }
     }
 
+    /// See [NoticeQueue#settleHeld].
+    void settleNotices() {
+        notices.settleHeld();
+    }
+
     /// Counts a restart of the running statement.
     void noteRestart(QuorateException cause) {
         Trace.current().addRestart(functions.env(), cause);

@@ -75,6 +75,12 @@ record StatementCalls(
         transactions().starter().requireGateway();
     }
 
+    /// As [#requireGateway], for what others can see at once, or what outlasts a rollback.
+    private void beginEffect() {
+        requireGateway();
+        transactions().settlement().beforeEffect();
+    }
+
     @Override
     public BodyRunner enter(Volatility volatility) {
         return functions.bodies().get().enterFunction(context, volatility);
@@ -322,7 +328,12 @@ record StatementCalls(
 
     @Override
     public void changeSetting(String name, @Nullable String value, boolean local) {
-        requireGateway();
+        // Clients and other sessions are told of some settings, but of no custom one.
+        if (Settings.isCustom(name)) {
+            requireGateway();
+        } else {
+            beginEffect();
+        }
         session().settings().set(name, value, local, Settings.Phase.AFTER_FIRST_QUERY);
     }
 
@@ -380,13 +391,13 @@ record StatementCalls(
 
     @Override
     public boolean cancelSession(int processId) {
-        requireGateway();
+        beginEffect();
         return functions.signals().cancel(processId);
     }
 
     @Override
     public boolean endSession(int processId, long timeoutMillis) {
-        requireGateway();
+        beginEffect();
         return functions.signals().terminate(processId, timeoutMillis);
     }
 
@@ -398,7 +409,7 @@ record StatementCalls(
 
     @Override
     public LockCalls locks() {
-        requireGateway();
+        beginEffect();
         return new AdvisoryLocks(
                 functions.locks(),
                 transactions().locks(),
@@ -451,7 +462,7 @@ record StatementCalls(
 
     @Override
     public void setSequenceValue(long sequenceOid, long value, boolean called) {
-        requireGateway();
+        beginEffect();
         functions.sequences().set(schema, sequenceOid, value, called);
     }
 
@@ -465,7 +476,7 @@ record StatementCalls(
         if (function.equals("pg_trigger_depth")) {
             return (long) functions.triggers().depth();
         }
-        requireGateway();
+        beginEffect();
         if (function.equals("pg_show_all_settings")
                 && schema.find(Schema.PG_CATALOG, "pg_settings", List.of())
                         instanceof SystemView view) {

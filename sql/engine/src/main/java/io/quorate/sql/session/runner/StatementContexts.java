@@ -71,6 +71,7 @@ public final class StatementContexts {
 
     Admitted admit(RowStatement statement, Admission.TransactionSource source, boolean isFirstRun) {
         Admitted admitted = admission.admit(statement, source, isFirstRun);
+        transactions.settlement().admit(admitted.plan(), admitted.transaction());
         errors.setChangedTables(admitted.plan().physical().changedTables());
         return admitted;
     }

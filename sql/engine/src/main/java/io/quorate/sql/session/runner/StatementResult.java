@@ -19,6 +19,10 @@ public sealed interface StatementResult extends AutoCloseable
     /// How many rows it changed.
     long affectedRows();
 
+    /// Whether it would have changed as many rows without the pending versions that its transaction
+    /// has locked.
+    boolean isCountDurable();
+
     /// Whether later statements leave its remaining rows unchanged.
     boolean isStable();
 
@@ -46,6 +50,11 @@ public sealed interface StatementResult extends AutoCloseable
         }
 
         @Override
+        public boolean isCountDurable() {
+            return false;
+        }
+
+        @Override
         public boolean isStable() {
             return view != null;
         }
@@ -59,7 +68,12 @@ public sealed interface StatementResult extends AutoCloseable
     }
 
     /// A change has run to its end before it shows a row, so that until then it could run again.
-    record Change(StatementContext context, RowSource rows, long affectedRows, boolean isCommitted)
+    record Change(
+            StatementContext context,
+            RowSource rows,
+            long affectedRows,
+            boolean isCountDurable,
+            boolean isCommitted)
             implements StatementResult {
         @Override
         public boolean fetch(int rowsMax, RowSink sink) {

@@ -201,6 +201,7 @@ public final class StatementRunner {
             return null;
         }
         Transaction transaction = starter.forStatement(schema);
+        transactions.settlement().admit(plan, transaction);
         errors.setChangedTables(List.of());
         StatementResult.Query query =
                 start(statement, new Admitted(schema, plan, transaction, true), null);
@@ -236,6 +237,17 @@ public final class StatementRunner {
     /// Counts a restart of the running statement.
     public void noteRestart(QuorateException cause) {
         retries.noteRestart(cause);
+    }
+
+    /// Takes the result of a statement that a portal has begun.
+    public void noteResult(StatementResult result) {
+        if (!block.isInRoutine()) {
+            transactions.settlement().noteCount(result.affectedRows(), result.isCountDurable());
+        }
+    }
+
+    RetryLoop retries() {
+        return retries;
     }
 
     SessionSequences sequences() {

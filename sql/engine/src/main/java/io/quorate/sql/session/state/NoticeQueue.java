@@ -1,5 +1,6 @@
 package io.quorate.sql.session.state;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.api.Session.Notice;
@@ -27,6 +28,9 @@ public final class NoticeQueue {
     private List<Notice> notices = new ArrayList<>();
     private @Nullable Consumer<Notice> client;
 
+    /// See [#settleBy].
+    private Runnable settling = () -> {};
+
     /// The number of open calls of [#holding].
     private int holds;
 
@@ -51,6 +55,27 @@ public final class NoticeQueue {
         client = newClient;
     }
 
+    /// Sets what runs before a notice can leave the session. If it throws, the queue is emptied.
+    public void settleBy(Runnable beforeEffect) {
+        settling = beforeEffect;
+    }
+
+    /// Settles now for the notices that the end of the current hold will send, so that it cannot fail.
+    public void settleHeld() {
+        if (holds == 1 && !notices.isEmpty()) {
+            settle();
+        }
+    }
+
+    private void settle() {
+        try {
+            settling.run();
+        } catch (QuorateException lost) {
+            take();
+            throw lost;
+        }
+    }
+
     /// Queues the notices of `work` until it ends. If the queue fills up, they are sent early, and a retry repeats them.
     public <T> T holding(Supplier<T> work) {
         holds++;
@@ -62,7 +87,11 @@ public final class NoticeQueue {
     }
 
     private void endHold() {
-        if (--holds == 0 && client != null) {
+        if (--holds > 0 || notices.isEmpty()) {
+            return;
+        }
+        settle();
+        if (client != null) {
             take().forEach(client);
         }
     }
@@ -137,6 +166,9 @@ public final class NoticeQueue {
         }
         long bytes = memory.bytes() + bytesOf(notice);
         if (client == null) {
+            if (holds == 0) {
+                settle();
+            }
             memory.resize(bytes);
             notices.add(notice);
         } else if (holds > 0 && bytes <= heldBytesMax && memory.tryResize(bytes)) {
@@ -145,6 +177,7 @@ public final class NoticeQueue {
             if (onTentativeOverflow != null) {
                 onTentativeOverflow.run();
             }
+            settle();
             take().forEach(client);
             client.accept(notice);
         }

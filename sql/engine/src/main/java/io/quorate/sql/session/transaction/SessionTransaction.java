@@ -38,7 +38,8 @@ public record SessionTransaction(
         SessionChannels channels,
         CapturedChanges captured,
         SessionClock clock,
-        WriterId writerId) {
+        WriterId writerId,
+        Settlement settlement) {
     /// @param running pays for deferred checks
     /// @param state pays for savepoints and uncommitted schema changes
     public static SessionTransaction create(
@@ -58,6 +59,13 @@ public record SessionTransaction(
         List<TransactionListener> listeners = new ArrayList<>(1);
         ActiveTransaction active = new ActiveTransaction(settings, standby);
         TransactionBlock block = new TransactionBlock(active, locks, clock);
+        Settlement settlement =
+                new Settlement(
+                        active,
+                        block,
+                        manager.faults(),
+                        schemas.env().metrics().counter("quorate_sql_settle_waits_total"),
+                        client instanceof InternalClient);
         DeferredChecks deferred = new DeferredChecks(running);
         CapturedChanges captured =
                 new CapturedChanges(
@@ -82,6 +90,7 @@ public record SessionTransaction(
                         settings,
                         temporary,
                         locks,
+                        settlement,
                         state.open("a schema change"),
                         InternalClient.needsMajority(client));
         Savepoints savepoints = new Savepoints(active, block, undo, settings, listeners, state);
@@ -98,6 +107,7 @@ public record SessionTransaction(
                         channels,
                         locks,
                         client,
+                        settlement,
                         listeners);
         SessionTransaction parts =
                 new SessionTransaction(
@@ -117,7 +127,8 @@ public record SessionTransaction(
                         channels,
                         captured,
                         clock,
-                        new WriterId(active, locks.id()));
+                        new WriterId(active, locks.id()),
+                        settlement);
         parts.registerUndo(settings);
         return parts;
     }

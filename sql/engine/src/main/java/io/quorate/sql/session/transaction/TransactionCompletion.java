@@ -33,6 +33,7 @@ public final class TransactionCompletion {
     private final SessionChannels channels;
     private final SessionLocks locks;
     private final Client client;
+    private final Settlement settlement;
     private final List<TransactionListener> listeners;
 
     /// Whether the transaction's only statement has committed it ahead of the Sync.
@@ -53,6 +54,7 @@ public final class TransactionCompletion {
             SessionChannels channels,
             SessionLocks locks,
             Client client,
+            Settlement settlement,
             List<TransactionListener> listeners) {
         this.active = active;
         this.block = block;
@@ -65,6 +67,7 @@ public final class TransactionCompletion {
         this.channels = channels;
         this.locks = locks;
         this.client = client;
+        this.settlement = settlement;
         this.listeners = listeners;
     }
 
@@ -88,6 +91,7 @@ public final class TransactionCompletion {
                 && !open.hasWrites()) {
             // It has read and written nothing, and a commit would ask the oracle for a timestamp.
             rollback();
+            settlement.beforeEffect();
             return true;
         }
         SchemaTransaction own = active.changes();
@@ -116,7 +120,7 @@ public final class TransactionCompletion {
                 listeners.forEach(TransactionListener::commitUnknown);
             }
             rollback();
-            throw refused;
+            throw settlement.settled(refused);
         }
         try {
             forget(true);
@@ -147,6 +151,7 @@ public final class TransactionCompletion {
     /// Notes that another node has committed the transaction. A lock that is lost from now on does not fail the Sync.
     public void noteCommittedElsewhere() {
         isCommitted = true;
+        settlement.noteCommitted();
         client.afterCommit();
     }
 
@@ -208,6 +213,7 @@ public final class TransactionCompletion {
                 locks.id().isListed()
                         ? locks.id().commit(open, limit, noted -> guard.commit(open, noted))
                         : guard.commit(open, limit);
+        settlement.noteCommitted();
         SchemaTransaction own = active.changes();
         if (own != null) {
             own.commit().noteCommitted(commit);

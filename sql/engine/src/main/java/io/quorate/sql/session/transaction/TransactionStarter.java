@@ -46,6 +46,7 @@ public final class TransactionStarter {
     private final Settings settings;
     private final TemporaryObjects temporary;
     private final SessionLocks locks;
+    private final Settlement settlement;
     private final Reservation changeMemory;
     private final boolean needsMajority;
 
@@ -73,6 +74,7 @@ public final class TransactionStarter {
             Settings settings,
             TemporaryObjects temporary,
             SessionLocks locks,
+            Settlement settlement,
             Reservation changeMemory,
             boolean needsMajority) {
         this.needsMajority = needsMajority;
@@ -86,6 +88,7 @@ public final class TransactionStarter {
         this.settings = settings;
         this.temporary = temporary;
         this.locks = locks;
+        this.settlement = settlement;
         this.changeMemory = changeMemory;
     }
 
@@ -279,6 +282,7 @@ public final class TransactionStarter {
 
     private void activate(Transaction begun) {
         active.set(begun);
+        settlement.begin(begun);
         beganOptimistic = active.lockMode() == LockMode.OPTIMISTIC;
         locks.runs(begun);
         if (active.isolation() == Isolation.SERIALIZABLE && !active.isReadOnly()) {

@@ -72,7 +72,7 @@ public final class SingleRequest {
                                 || stored.hasOutdatedKeys(index));
     }
 
-    private static boolean isOneKey(PlanNode input) {
+    static boolean isOneKey(PlanNode input) {
         return input instanceof PlanNode.IndexScan scan
                 && scan.access().index().primary()
                 && scan.access().isSingleLookup()
@@ -134,7 +134,7 @@ public final class SingleRequest {
         return false;
     }
 
-    private static boolean isKeyAmong(
+    static boolean isKeyAmong(
             PlanNode.ChangedTable changed, IndexDescriptor index, IntPredicate positions) {
         TableDescriptor table = changed.rows().table();
         return Arrays.stream(table.positionsOf(index)).anyMatch(positions);

@@ -23,26 +23,6 @@ class HotRowBudgetsTest {
     private static final Set<String> KNOWN_MISSES =
             Set.of(
                     """
-                    counter
-
-                    counter-split
-
-                    merchant
-
-                    tpcb
-
-                    payment
-
-                    sale
-
-                    counter-remote
-
-                    upsert
-
-                    condition
-
-                    unique
-
                     merchant-split
 
                     tpcb-split

@@ -9,6 +9,7 @@ import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
+import io.quorate.tests.sim.Outbox;
 import java.math.BigDecimal;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ final class SimClient {
     private static final int NUMERIC = 1700;
 
     private final Session session;
+    private final Outbox outbox;
     private final NodeMeter meter;
     private final Map<String, Prepared> prepared = new HashMap<>();
     private List<Upcoming> following = List.of();
@@ -49,6 +51,7 @@ final class SimClient {
     SimClient(Session session, NodeMeter meter) {
         this.session = session;
         this.meter = meter;
+        outbox = Outbox.of(session);
         session.setPipeline(_ -> following.iterator());
     }
 
@@ -136,7 +139,7 @@ final class SimClient {
         Prepared plan = session.revalidate(Objects.requireNonNull(statement.prepared()));
         List<@Nullable Object[]> rows = new ArrayList<>();
         try (Portal portal = session.bind(plan, statement.values(), statement.binary())) {
-            Portal.Outcome outcome = portal.execute(0, rows::add);
+            Portal.Outcome outcome = portal.execute(0, row -> outbox.send(() -> rows.add(row)));
             String tag;
             if (outcome instanceof Portal.Outcome.CopyIn(CopyInSink sink)) {
                 sink.data(ByteSlice.utf8(Objects.requireNonNull(copyData)));

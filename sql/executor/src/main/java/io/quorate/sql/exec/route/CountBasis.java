@@ -1,0 +1,71 @@
+package io.quorate.sql.exec.route;
+
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.PlanNode;
+import java.util.Arrays;
+import java.util.BitSet;
+
+/// What the number in a statement's command tag depends on. That decides whether the tag may be sent
+/// while a version that the transaction has locked is still pending.
+///
+/// A pending version never inserts or deletes its row, so the existence of a key is durable. A
+/// statement that could compute a key from a pending value must not pass for one of the first two
+/// kinds, since a later change by that key would reveal the value.
+public enum CountBasis {
+    /// The statement's text, and at most the existence of one key.
+    KEYS,
+    /// The rows that the statement finds at its snapshot.
+    SNAPSHOT,
+    /// Possibly the values of the rows that it locks.
+    LOCKED_VALUES;
+
+    /// @param runsRoutines whether it can run a trigger, or a routine that is not immutable
+    public static CountBasis of(PhysicalPlan plan, boolean runsRoutines) {
+        if (runsRoutines || plan.returnsRows()) {
+            return LOCKED_VALUES;
+        }
+        return switch (plan.root()) {
+            case PlanNode.Insert insert when isOfValues(plan, insert) -> KEYS;
+            case PlanNode.Update update when !changesKey(update.table(), update.positions()) ->
+                    SingleRequest.isOneKey(update.input()) ? KEYS : SNAPSHOT;
+            // A second run could delete as many rows as the first, but other ones.
+            case PlanNode.Delete delete
+                    when delete.input() instanceof PlanNode.IndexScan scan
+                            && scan.access().isSingleLookup() ->
+                    SingleRequest.isOneKey(scan) ? KEYS : SNAPSHOT;
+            default -> LOCKED_VALUES;
+        };
+    }
+
+    /// Whether an INSERT reads no table, and inserts or updates one row for each that it is given.
+    private static boolean isOfValues(PhysicalPlan plan, PlanNode.Insert insert) {
+        PlanNode.OnConflict conflict = insert.conflict();
+        return plan.access().scanned().isEmpty()
+                && (conflict == null
+                        || (conflict.updates()
+                                && conflict.filter() == null
+                                && !changesKey(insert.table(), conflict.positions())));
+    }
+
+    /// Whether assigning columns can change a primary key, or a unique key that a foreign key could
+    /// pass on to one.
+    private static boolean changesKey(PlanNode.ChangedTable table, int[] positions) {
+        BitSet changed = new BitSet();
+        Arrays.stream(positions).forEach(changed::set);
+        for (PlanNode.GeneratedColumn column : table.generated()) {
+            if (column.inputs().stream().anyMatch(changed::get)) {
+                changed.set(column.position());
+            }
+        }
+        for (PlanNode.ChangedTable stored : table.stored()) {
+            for (IndexDescriptor index : stored.rows().table().indexes()) {
+                if ((index.primary() || (index.isDistinct() && !index.isPartial()))
+                        && SingleRequest.isKeyAmong(stored, index, changed::get)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}
