@@ -242,7 +242,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
     private Result endUtility(Call call, int rowCount, ByteSlice rows) {
         requireTransferable();
         ByteSlice changes = endStatement(call, !transactions.deferred().isEmpty());
-        return new Result(0, false, rowCount, rows, ByteSlice.EMPTY, changes, false, null);
+        return new Result(0, false, rowCount, rows, ByteSlice.EMPTY, changes, false, false, null);
     }
 
     private Result runPlanned(Call call) {
@@ -299,6 +299,7 @@ abstract sealed class DelegateWork permits BriefWork, RoutineWork {
                 checks,
                 changes,
                 handle.choice().customRuns() > customRunsBefore,
+                transactions.settlement().hasDependencies(),
                 explain == null
                         ? null
                         : PlanReport.of(

@@ -15,6 +15,13 @@ public final class Contention {
         runsLeft.set(LOCKING_RUNS);
     }
 
+    /// Notes that a locking run has followed a pending commit, so that a try without locks would fail.
+    public void noteStillContended() {
+        if (isContended()) {
+            noteConflict();
+        }
+    }
+
     public boolean isContended() {
         return runsLeft.get() > 0;
     }

@@ -234,6 +234,9 @@ final class Batch {
             noteRefusal(0, isLoneLock ? Refusal.UNSUITED : returned.why());
         } else if (reply instanceof Ran ran) {
             noteRefusal(ran.results().size(), ran.refusalOfNext());
+            if (route.commitsItself() && ran.results().getFirst().hadDependencies()) {
+                first.contention().noteStillContended();
+            }
             if (ran.nested().ranStatements()) {
                 first.forwardability().noteNested(ran.nested());
             }

@@ -123,6 +123,7 @@ public sealed interface ForwardReply {
     /// @param checks that a leaf has deferred
     /// @param changes that a leaf has made to published tables
     /// @param hadCustomPlan whether this run had a plan for its values
+    /// @param hadDependencies whether its transaction had locked a pending version by its end
     record Result(
             long affectedRows,
             boolean isCountDurable,
@@ -131,6 +132,7 @@ public sealed interface ForwardReply {
             ByteSlice checks,
             ByteSlice changes,
             boolean hadCustomPlan,
+            boolean hadDependencies,
             @Nullable PlanReport report) {}
 
     /// An error with all that the client is told.

@@ -105,6 +105,9 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
 
             RowSource returned = rows.read();
             if (commitsItself) {
+                if (admitted.transaction().hasDependencies()) {
+                    admitted.plan().contention().noteStillContended();
+                }
                 isCommitting = true;
                 completion.commitAlone();
             }
