@@ -268,8 +268,11 @@ final class LabCluster {
     }
 
     private Node open(Env machine, StorageEngine engine) {
-        NodeDirectory directory =
-                NodeDirectory.open(machine.disk(), machine.node(), ClusterMap.ofIds(NODES));
+        // Nodes that do not register would never raise the cluster version.
+        ClusterMap map =
+                new ClusterMap(
+                        0, 0, VersionRange.SUPPORTED.newest(), ClusterMap.ofIds(NODES).nodes());
+        NodeDirectory directory = NodeDirectory.open(machine.disk(), machine.node(), map);
         Founding founding = Founding.await(machine, directory, NODES.size());
         Env env = new TappedEnv(founding.env(), observer, () -> tap);
         RaftStore raft = new RaftStore(env, RaftStoreConfig.standard(CLUSTER_ID));

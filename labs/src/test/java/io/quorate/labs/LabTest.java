@@ -32,7 +32,9 @@ class LabTest {
                     Map.entry(
                             "two-phase-crash",
                             "roll back.*row 1 = 100.*roll forward.*row 2 = 130.*administrator.*three-phase commit"),
-                    Map.entry("contention", "conflict: txn A has changed row 1.*lock granted"),
+                    Map.entry(
+                            "contention",
+                            "conflict: txn A has changed row 1.*lock granted.*has synced its log"),
                     Map.entry(
                             "write-skew", "Validate the reads.*conflict: txn . has changed row 1"),
                     Map.entry("map-reduce", "is killed.*Run task \\S+ \\(attempt 2\\)"),
