@@ -10,6 +10,9 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.raftstore.founding.Charter;
+import io.quorate.raftstore.founding.ClusterEnv;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.api.KeyRange;
@@ -37,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +105,19 @@ class PendingVersionsTest {
                 .play(scene -> {
                     Transaction successor = scene.begin();
                     successor.acceptPendingVersions(false);
+                    scene.append(Scene::increment);
+
+                    assertThat(scene.lockAfterARound(successor, HOT, RowLock.NO_KEY_UPDATE))
+                            .isEqualTo("1");
+                });
+    }
+
+    @Test
+    void aLockWaitsWhileTheClusterMayHaveOlderNodes() {
+        new Scene()
+                .play(scene -> {
+                    scene.clusterVersion = ClusterFeature.PENDING_VERSIONS.since() - 1;
+                    Transaction successor = scene.begin();
                     scene.append(Scene::increment);
 
                     assertThat(scene.lockAfterARound(successor, HOT, RowLock.NO_KEY_UPDATE))
@@ -445,6 +462,9 @@ class PendingVersionsTest {
         private final Env predecessorEnv;
         private final Transactions predecessors;
 
+        /// The version that the test's gateway takes for active.
+        int clusterVersion = ClusterFeature.PENDING_VERSIONS.since();
+
         Scene() {
             this(Set.of(), Set.of());
         }
@@ -475,7 +495,11 @@ class PendingVersionsTest {
                             new RegionRouter(predecessorEnv, null, () -> RegionCluster.NODES),
                             predecessorEnv::node,
                             TxnFaults.NONE);
-            env = gateway(new NodeId(11));
+            env =
+                    ClusterEnv.of(
+                            gateway(new NodeId(11)),
+                            new Charter(0, new TreeMap<>()),
+                            () -> clusterVersion);
             router = new RegionRouter(env, null, () -> RegionCluster.NODES);
             transactions =
                     new Transactions(
