@@ -210,6 +210,17 @@ class RegionTailTest {
         assertThat(leader.commandsOnTail()).isZero();
     }
 
+    /// A key of this length is locked through the log.
+    @Test
+    void aLoggedLockIsGrantedAtItsAppendAndNotIfRaftRefusesIt() {
+        start();
+        assertThat(errorOf(leader.begin(lockOf("a".repeat(2_000))).peek())).isNull();
+
+        fillDisk();
+        assertThat(leader.await(leader.begin(lockOf("b".repeat(2_000)))))
+                .isEqualTo(new RegionError.DiskFull());
+    }
+
     @Test
     void aScanOfLocksFindsALockThatHasLeftTheMemoryForTheTail() {
         start();
@@ -230,12 +241,7 @@ class RegionTailTest {
         start(Rule.RELEASE_WAITS_FOR_APPEND, isFaulty);
         Timestamp start = leader.next();
         leader.answer(lock(start, RowLock.UPDATE));
-        DiskReserve reserve = leader.node.rafts().diskReserve();
-        leader.cluster
-                .world()
-                .run(
-                        leader.node.env(),
-                        () -> reserve.update(new DiskReserve.Demand(0, true, false)));
+        fillDisk();
         Promise<RegionReply> refused =
                 leader.begin(new RegionRequest.Rollback(leader.header, List.of(HOT), start, false));
         assertThat(leader.await(refused)).isEqualTo(new RegionError.DiskFull());
@@ -322,6 +328,19 @@ class RegionTailTest {
     private void start(Rule... disabled) {
         leader = new TailLeader(1, disabled);
         awaitCommit(update("0"));
+    }
+
+    private void fillDisk() {
+        DiskReserve reserve = leader.node.rafts().diskReserve();
+        leader.cluster
+                .world()
+                .run(
+                        leader.node.env(),
+                        () -> reserve.update(new DiskReserve.Demand(0, true, false)));
+    }
+
+    private RegionRequest lockOf(String key) {
+        return ReshapedStores.lock(leader.header, key, leader.next());
     }
 
     private Promise<RegionReply> update(String value) {

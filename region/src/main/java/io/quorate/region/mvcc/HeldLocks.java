@@ -49,7 +49,7 @@ public final class HeldLocks {
     /// The locks that a key has here from now on.
     public record Change(ByteSlice key, List<LockRecord> locks) {}
 
-    public boolean isShut() {
+    private boolean isShut() {
         return shutUntilNanos - clock.getAsLong() > 0;
     }
 

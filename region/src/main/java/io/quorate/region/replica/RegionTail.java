@@ -224,6 +224,7 @@ final class RegionTail {
         /// A store that stops ends its proposals from another thread than the Raft loop.
         private final AtomicBoolean hasLatches = new AtomicBoolean(true);
 
+        private final Promise<Boolean> placed = new Promise<>();
         private final Promise<Boolean> released = new Promise<>();
         private final Promise<ProposeResult> result = new Promise<>();
 
@@ -235,6 +236,12 @@ final class RegionTail {
                     entry instanceof RegionEntry.Write write && fits()
                             ? join(new PendingEntry(write.writes(), writers.getFirst()::lockOn))
                             : null;
+        }
+
+        /// Completes with true if the entry is appended, and only an unplanned end of the term can
+        /// undo it. Otherwise completes with false when its result is known.
+        Promise<Boolean> placed() {
+            return placed;
         }
 
         /// Completes with true if the entry is released at its append, and else with false when its
@@ -288,13 +295,14 @@ final class RegionTail {
         }
 
         private void appended() {
-            if (pending != null
-                    && entry instanceof RegionEntry.Write write
+            if (entry instanceof RegionEntry.Write write
                     && context.env().clock().nanos() - pausedUntilNanos >= 0
-                    && isSureToApply(write)
-                    && hasLatches.getAndSet(false)) {
-                writers.forEach(writer -> writer.release(true));
-                released.complete(true);
+                    && isSureToApply(write)) {
+                if (pending != null && hasLatches.getAndSet(false)) {
+                    writers.forEach(writer -> writer.release(true));
+                    released.complete(true);
+                }
+                placed.complete(true);
             }
         }
 
@@ -325,6 +333,7 @@ final class RegionTail {
             if (pending != null) {
                 pending.applied().complete(isWritten);
             }
+            placed.complete(false);
             result.complete(outcome);
         }
     }

@@ -94,9 +94,6 @@ final class WritePipeline {
     private final DeletionScans deletions;
     private final DecisionCarrier carrier;
 
-    /// The version of the borders whose [end was last expected][#expectNewVersion]; -1 before. A valid request may name outdated members.
-    private volatile long endingVersion = -1;
-
     WritePipeline(
             ReplicaContext context,
             RaftGroup group,
@@ -216,10 +213,9 @@ final class WritePipeline {
         return carrier;
     }
 
-    /// Announces an entry that may raise the region's version, and so void the entries behind it.
-    /// For the next moments, locks go through the log and are granted only when they are applied.
+    /// Prepares for an entry that may raise the region's version: for the next moments, locks go
+    /// through the log.
     void expectNewVersion(Leadership.Term term) {
-        endingVersion = machine.descriptor().epoch().version();
         term.held().shutFor(Slack.stretch(context.env(), SHUT_NANOS));
     }
 
@@ -643,10 +639,11 @@ final class WritePipeline {
         /// The answer to what was proposed. Where the early one cannot be given, the fate decides.
         private RegionReply replyTo(Decision.Proposed proposed) {
             Judged judged = proposed.judged();
-            // An entry that follows a split or a merge in the log is void.
-            boolean mayBeVoid =
-                    header.epoch().version() == endingVersion && proposed.term().held().isShut();
-            if (judged.command().earlyAnswerAsOf() != null && !mayBeVoid) {
+            // Raft may refuse the entry, and one that follows a split or a merge in the log is
+            // void.
+            Promise<Boolean> placed = proposed.appending().placed();
+            if (judged.command().earlyAnswerAsOf() != null
+                    && Boolean.TRUE.equals(placed.await(context.env(), deadline.leftNanos()))) {
                 RegionReply early = confirmedAfterTail(judged, proposed.term());
                 if (early instanceof RegionReply.Answer) {
                     return early;
