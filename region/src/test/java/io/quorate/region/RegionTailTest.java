@@ -8,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
@@ -23,6 +24,7 @@ import io.quorate.region.api.RowLock;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.internal.AttachedKeys;
 import io.quorate.region.internal.CollectionSurvey;
+import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -72,6 +74,26 @@ class RegionTailTest {
         assertThat(valueOf(leader.begin(lock(leader.next(), RowLock.KEY_SHARE)).peek()))
                 .isEqualTo("0");
         assertThat(update.isDone()).isFalse();
+    }
+
+    /// The sharer rewrites the first update's record, and is applied in a batch of its own.
+    @Test
+    void aSharerOfAnOlderPendingUpdateLeavesTheNewerOneInPlace() {
+        start();
+        Timestamp sharer = leader.next();
+        Promise<RegionReply> older = update("1");
+        // The sharer's commit follows this read, and so has the first update's timestamp.
+        leader.begin(get(leader.now()));
+        update("2");
+        leader.cluster.world().runFor(TailLeader.ROUND.dividedBy(4));
+        Promise<RegionReply> shared = leader.begin(commit(sharer, share(sharer)));
+
+        assertThat(leader.await(shared)).isEqualTo(leader.await(older));
+        // A request would be answered from the row cache.
+        try (EngineSnapshot snapshot = leader.node.engine().snapshot();
+                MvccReader stored = new MvccReader(snapshot, KeyRange.ALL)) {
+            assertThat(stored.newestValue(HOT)).isEqualTo(ByteSlice.utf8("2"));
+        }
     }
 
     @Test

@@ -409,12 +409,15 @@ public final class MvccReader implements AutoCloseable {
             return ByteSlice.EMPTY;
         }
         ByteSlice key = VersionKey.userKey(versionKey);
+        Timestamp commit = VersionKey.timestamp(versionKey);
+        if (hasPendingChangeFrom(key, commit)) {
+            return null;
+        }
         KeyHead head = heads.get(key);
         ByteSlice stored =
                 head != null
                         ? head.change()
                         : absent.contains(key) ? null : records.changeAt(key, Timestamp.MAX);
-        Timestamp commit = VersionKey.timestamp(versionKey);
         ByteSlice entry =
                 assumed.changeAt(key, new Timestamp(commit.value() - 1), stored, _ -> true);
         if (entry != null && !NewestSection.commit(entry).isBefore(commit)) {
@@ -423,6 +426,24 @@ public final class MvccReader implements AutoCloseable {
         return entry == null || WriteRecord.isDeletion(NewestSection.record(entry))
                 ? ByteSlice.EMPTY
                 : entry;
+    }
+
+    /// Whether the tail has a PUT or DELETE of the key at or after a timestamp. A command meets one
+    /// when it adds a sharer to the record of a pending change.
+    private boolean hasPendingChangeFrom(ByteSlice key, Timestamp least) {
+        List<PendingEntry> entries = pending.of(key);
+        for (int i = 0; i < entries.size(); i++) {
+            for (EngineBatch.Write write : entries.get(i).writesOf(key)) {
+                ByteSlice record = write.value();
+                if (write.family() == Family.WRITE
+                        && record != null
+                        && WriteRecord.isChange(record)
+                        && !VersionKey.timestamp(write.key()).isBefore(least)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// Whether any of the keys, which are read together, has a PUT or DELETE.
