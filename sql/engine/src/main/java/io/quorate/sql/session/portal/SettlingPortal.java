@@ -169,6 +169,7 @@ public final class SettlingPortal implements QueryPortal {
             } catch (QuorateException error) {
                 throw runner.errors().visible(error);
             }
+            transactions.completion().noteCommittedAhead();
         }
         return outcome;
     }

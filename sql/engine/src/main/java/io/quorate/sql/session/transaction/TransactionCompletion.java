@@ -148,6 +148,12 @@ public final class TransactionCompletion {
         locks.id().end();
     }
 
+    /// Notes that the transaction's only statement has called [#commit]. A lock that is lost from now
+    /// on does not fail the Sync.
+    public void noteCommittedAhead() {
+        isCommitted = true;
+    }
+
     /// Notes that another node has committed the transaction. A lock that is lost from now on does not fail the Sync.
     public void noteCommittedElsewhere() {
         isCommitted = true;

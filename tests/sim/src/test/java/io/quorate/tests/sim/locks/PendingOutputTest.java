@@ -10,6 +10,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.FaultSwitches;
 import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.region.api.RegionFaults;
+import io.quorate.sql.QuorateSql;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.txn.api.TxnFaults;
@@ -214,6 +215,21 @@ final class PendingOutputTest {
     }
 
     @Test
+    void aLockThatIsLostAfterTheCommitDoesNotFailTheStatement() {
+        Case test = Case.settles("SELECT pg_advisory_lock(1) / SELECT add(:k)", "2 SELECT 1");
+        List<Client> clients = start(List.of(test), false);
+        Client client = clients.getFirst();
+        client.watcher.onCommit =
+                () -> {
+                    database.isolate(leader);
+                    client.env.tasks().sleepNanos(Duration.ofSeconds(20).toNanos());
+                };
+        end(clients, false);
+        assertThat(client.watcher.isDisconnected).isTrue();
+        assertThat(client.takeTold()).isEqualTo(test.afterCommit());
+    }
+
+    @Test
     void plantedFaultsLetPendingValuesOut() {
         disabled =
                 Set.of(
@@ -291,6 +307,7 @@ final class PendingOutputTest {
         final Case test;
         final Env env;
         final SqlConversation sql;
+        final SimulatedDatabase.Watcher watcher = new SimulatedDatabase.Watcher();
         final Promise<Boolean> done = new Promise<>();
         private final List<String> requests;
         private final List<String> told = new ArrayList<>();
@@ -299,7 +316,13 @@ final class PendingOutputTest {
             this.test = test;
             Cluster.Node node = database.cluster().node(gateway);
             env = node.env();
-            sql = database.world().call(env, () -> database.engines.converse(node));
+            sql =
+                    database.world()
+                            .call(
+                                    env,
+                                    () ->
+                                            database.engines.converse(
+                                                    node, QuorateSql.DATABASE, watcher));
             sql.sendNoticesTo(notice -> told.add("NOTICE " + notice));
             requests = List.of(test.requests().replace(":k", "" + key).split(" / (?=[A-Z])", -1));
         }
