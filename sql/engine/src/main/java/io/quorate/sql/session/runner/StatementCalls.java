@@ -331,6 +331,7 @@ record StatementCalls(
         // Clients and other sessions are told of some settings, but of no custom one.
         if (Settings.isCustom(name)) {
             requireGateway();
+            transactions().settlement().noteCarriedValue();
         } else {
             beginEffect();
         }

@@ -64,6 +64,7 @@ public final class Settlement {
     private Acceptance acceptance = Acceptance.NONE;
     private boolean mayReachCommit;
     private boolean isTagDurable;
+    private boolean mayCarryValue;
 
     /// Why settling has failed. It replaces the statement's error.
     private @Nullable QuorateException failure;
@@ -99,6 +100,7 @@ public final class Settlement {
         acceptance = isInternal ? Acceptance.NONE : allowed;
         mayReachCommit = acceptance == Acceptance.BY_TAG;
         isTagDurable = false;
+        mayCarryValue = false;
         failure = null;
     }
 
@@ -149,10 +151,18 @@ public final class Settlement {
         isTagDurable = rows == 0 ? !faults.keeps(TxnFaults.Rule.EMPTY_COUNT_SETTLES) : isDurable;
     }
 
+    /// Holds the tag of the client's statement, which may have put a pending value into a parameter
+    /// or a setting. A count by a key from there would reveal that value.
+    public void noteCarriedValue() {
+        mayCarryValue = true;
+    }
+
     /// Precedes the tag of a statement that has run a plan or a routine.
     public void beforeTag(boolean returnsRows) {
         boolean waitsForVersions =
-                returnsRows ? faults.keeps(TxnFaults.Rule.ROWS_SETTLE) : !isTagDurable;
+                returnsRows
+                        ? faults.keeps(TxnFaults.Rule.ROWS_SETTLE)
+                        : !isTagDurable || mayCarryValue;
         if (waitsForVersions && hasDependencies()) {
             hold();
         }

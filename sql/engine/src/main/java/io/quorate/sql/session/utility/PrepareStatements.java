@@ -6,6 +6,7 @@ import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.DeclaredDomains;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TypeName;
@@ -150,8 +151,12 @@ final class PrepareStatements {
                                         argument, Deparser.typeName(type, schema, List.of())),
                                 schema,
                                 DeclaredParameters.NONE));
-        @Nullable Object[] row =
-                firstRow(query, new Object[0], runner.inner().admitChild(parent, query, false));
+        StatementContext context = runner.inner().admitChild(parent, query, false);
+        CompiledPlan plan = query.planFor(context.schema());
+        if (plan.mayRunVolatileRoutine() || !plan.physical().access().scanned().isEmpty()) {
+            session.transactions().settlement().noteCarriedValue();
+        }
+        @Nullable Object[] row = firstRow(query, new Object[0], context);
         return row == null ? null : row[0];
     }
 

@@ -215,6 +215,23 @@ final class PendingOutputTest {
     }
 
     @Test
+    void aTagWaitsIfAKeyMayComeFromAPendingValue() {
+        String prepared = "PREPARE put(int) AS UPDATE t SET n = 5 WHERE id = $1 / " + LOCKED;
+        List<Client> clients =
+                start(
+                        List.of(
+                                Case.goes(prepared + "EXECUTE put(:k)", "UPDATE 1"),
+                                Case.settles(prepared + "EXECUTE put(:k + add(:k))", "UPDATE 1"),
+                                Case.settles(
+                                        "BEGIN / UPDATE t SET n = set_config('my.n', n::text, true)::int WHERE id = :k",
+                                        "UPDATE 1")),
+                        false);
+        clients.forEach(each -> assertThat(each.takeTold()).isEqualTo(each.test.atOnce()));
+        end(clients, true);
+        clients.forEach(each -> assertThat(each.takeTold()).isEqualTo(each.test.afterLoss()));
+    }
+
+    @Test
     void aLockThatIsLostAfterTheCommitDoesNotFailTheStatement() {
         Case test = Case.settles("SELECT pg_advisory_lock(1) / SELECT add(:k)", "2 SELECT 1");
         List<Client> clients = start(List.of(test), false);
