@@ -10,6 +10,7 @@ import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.replica.ProposalBatch;
 import io.quorate.region.replica.ReplicaContext;
+import io.quorate.region.replica.WholeCommit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -26,7 +27,10 @@ record CallBatch(RegionStore store, ReplicaContext context) {
     List<RegionReply> run(List<RegionCall> asked, long timeoutNanos) {
         Env env = context.env();
         List<Part> parts = new ArrayList<>(asked.size());
-        asked.forEach(call -> parts.add(new Part(call)));
+        WholeCommit whole = store.wholeCommitOf(asked);
+        for (RegionCall call : asked) {
+            parts.add(new Part(call, whole == null ? null : whole.part(parts.size())));
+        }
         Deadline deadline = Deadline.in(env, timeoutNanos);
         List<Supplier<RegionReply>> slow = new ArrayList<>(0);
         ProposalBatch proposals = new ProposalBatch(context.groups());
@@ -49,18 +53,20 @@ record CallBatch(RegionStore store, ReplicaContext context) {
             replies.add(staged == null ? slowReplies.get(nextSlow++) : forks.get(i).call(staged));
         }
         forks.forEach(Trace::join);
-        return replies;
+        return whole == null ? replies : whole.conclude(replies, deadline);
     }
 
     /// One call. If it fails with an error, the router repeats it alone, and so reports the error for that region only.
     private final class Part {
+        private final WholeCommit.@Nullable Part ofWhole;
         private RegionCall call;
 
         /// Waits for the reply; null if the call is not staged.
         private @Nullable Supplier<RegionReply> staged;
 
         /// Draws the call's timestamp, while no latch is held.
-        Part(RegionCall asked) {
+        Part(RegionCall asked, WholeCommit.@Nullable Part ofWhole) {
+            this.ofWhole = ofWhole;
             call = asked;
             try {
                 if (asked.drawsTimestamp()) {
@@ -74,7 +80,7 @@ record CallBatch(RegionStore store, ReplicaContext context) {
         boolean stage(ProposalBatch proposals, Deadline deadline) {
             try {
                 if (staged == null) {
-                    staged = store.stage(call, proposals, deadline);
+                    staged = store.stage(call, ofWhole, proposals, deadline);
                 }
             } catch (QuorateException unproposed) {
                 refuse(unproposed);
@@ -84,7 +90,7 @@ record CallBatch(RegionStore store, ReplicaContext context) {
 
         RegionReply execute(Deadline deadline) {
             try {
-                return store.executePart(call, deadline.leftNanos());
+                return store.executePart(call, ofWhole, deadline.leftNanos());
             } catch (QuorateException error) {
                 return new RegionError.Undetermined();
             }

@@ -353,19 +353,24 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
 
     @Override
     public RegionReply execute(RegionCall call, long timeoutNanos) {
-        return call.leaderDecides()
-                ? decided(List.of(call), List.of(executePart(call, timeoutNanos))).getFirst()
-                : executePart(call, timeoutNanos);
+        WholeCommit whole = call.leaderDecides() ? wholeCommitOf(List.of(call)) : null;
+        if (whole == null) {
+            return executePart(call, null, timeoutNanos);
+        }
+        Deadline deadline = Deadline.in(env, Math.min(timeoutNanos, options.requestTimeoutNanos()));
+        RegionReply reply = executePart(call, whole.part(0), timeoutNanos);
+        return whole.conclude(List.of(reply), deadline).getFirst();
     }
 
-    /// Decides the [WholeCommit] that the calls make up, if there is one, and returns their replies.
-    private List<RegionReply> decided(List<RegionCall> calls, List<RegionReply> replies) {
-        WholeCommit whole = WholeCommit.of(calls);
-        return whole == null ? replies : whole.decide(replies, this::receive);
+    /// See [WholeCommit#of].
+    @Nullable WholeCommit wholeCommitOf(List<RegionCall> calls) {
+        return WholeCommit.of(calls, context, this::receive);
     }
 
     /// Runs a call to one region, which may be part of a batch.
-    RegionReply executePart(RegionCall call, long timeoutNanos) {
+    ///
+    /// @param part null unless the call belongs to a whole commit
+    RegionReply executePart(RegionCall call, WholeCommit.@Nullable Part part, long timeoutNanos) {
         RegionRequest request = call.request();
         if (closed) {
             // A caller would wait for a busy store, but asks the other replicas after this.
@@ -388,16 +393,16 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
             return admission.run(
                     cost,
                     replica.descriptor(),
-                    () -> executeOn(replica, call, usualNanos + cost.extraNanos()));
+                    () -> executeOn(replica, call, part, usualNanos + cost.extraNanos()));
         }
-        return executeOn(replica, call, usualNanos);
+        return executeOn(replica, call, part, usualNanos);
     }
 
     @Override
     public List<RegionReply> executeAll(List<RegionCall> calls, long timeoutNanos) {
         try {
-            long usualNanos = Math.min(timeoutNanos, options.requestTimeoutNanos());
-            return decided(calls, new CallBatch(this, context).run(calls, usualNanos));
+            return new CallBatch(this, context)
+                    .run(calls, Math.min(timeoutNanos, options.requestTimeoutNanos()));
         } catch (InvariantBroken broken) {
             throw broken.fatal();
         }
@@ -414,14 +419,18 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
     }
 
     /// See [RegionReplica#stage]. Null where the call has to be [executed][#execute].
-    @Nullable Supplier<RegionReply> stage(RegionCall call, ProposalBatch batch, Deadline deadline) {
+    @Nullable Supplier<RegionReply> stage(
+            RegionCall call,
+            WholeCommit.@Nullable Part part,
+            ProposalBatch batch,
+            Deadline deadline) {
         RegionRequest request = call.request();
         RegionReplica replica = closed ? null : replicas.get(request.header().region());
         if (replica == null) {
             return null;
         }
         if (!(request instanceof RegionRequest.Prewrite prewrite)) {
-            return replica.stage(call, batch, deadline);
+            return replica.stage(call, part, batch, deadline);
         }
         // Staged calls would wait for the disk one after the other.
         if (readsSlowly() && prewrite.mutations().stream().anyMatch(Mutation::mustNotExist)) {
@@ -433,7 +442,7 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
                 || !admission.admitsAtOnce(cost, replica.descriptor())) {
             return null;
         }
-        return replica.stage(call, batch, deadline);
+        return replica.stage(call, part, batch, deadline);
     }
 
     /// Why a leader takes no new data now; null if it does.
@@ -450,7 +459,11 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
                 : new RegionError.DiskFull();
     }
 
-    private RegionReply executeOn(RegionReplica replica, RegionCall call, long timeoutNanos) {
+    private RegionReply executeOn(
+            RegionReplica replica,
+            RegionCall call,
+            WholeCommit.@Nullable Part part,
+            long timeoutNanos) {
         RegionCall complete = call;
         if (call.drawsTimestamp()) {
             try {
@@ -460,7 +473,7 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
             }
         }
         try {
-            return replica.handle(complete, timeoutNanos);
+            return replica.handle(complete, part, timeoutNanos);
         } catch (InvariantBroken broken) {
             // The thread may be that of a statement, which survives other failed checks.
             throw broken.fatal();

@@ -40,5 +40,8 @@ public enum Shortcut {
     /// A row lock is granted on a version whose commit is in the log, but not yet applied.
     PENDING_VERSION,
     /// A leader that gets all prewrites of an async commit in one call decides it without a notice.
-    WHOLE_COMMIT
+    WHOLE_COMMIT,
+    /// The locks of an appended whole commit count as pending versions, and the next one queues behind
+    /// them.
+    QUEUED_PREWRITE
 }

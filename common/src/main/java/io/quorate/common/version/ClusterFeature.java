@@ -27,6 +27,7 @@ public enum ClusterFeature {
     READER_LOCKS(8, "a schema change that relies on the locks of all its readers"),
     PENDING_VERSIONS(8, "a row lock on a version that is not yet durable"),
     WHOLE_COMMITS(8, "an async commit that its leader decides"),
+    QUEUED_PREWRITES(8, "a lock that is queued behind another one"),
     ;
 
     private final int since;

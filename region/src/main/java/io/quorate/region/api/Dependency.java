@@ -9,4 +9,6 @@ import io.quorate.tso.api.Timestamp;
 ///
 /// @param start the writer's start timestamp, which identifies it; commit timestamps can repeat
 /// @param commit the timestamp of the version
-public record Dependency(ByteSlice key, Timestamp start, Timestamp commit) {}
+/// @param isQueued whether the version is still the lock of an async commit. Only another async
+///     commit can follow it without a wait
+public record Dependency(ByteSlice key, Timestamp start, Timestamp commit, boolean isQueued) {}

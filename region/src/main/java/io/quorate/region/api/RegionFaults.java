@@ -27,6 +27,8 @@ public record RegionFaults(boolean skipLockCheck, Set<Rule> disabled) {
         /// Before it reads, or takes a timestamp for closed, a follower has applied what its leader had.
         FOLLOWER_WAITS_FOR_READ_INDEX,
         VALIDATION_ON_LEADER,
+        /// The locks of a whole commit count as pending versions only after its last region's append.
+        RELEASE_WAITS_FOR_ALL_APPENDS,
         /// A queued lock is neither reported as prewritten nor committed before its turn.
         QUEUED_LOCK_IS_NOT_PREWRITTEN,
         /// A first lock that commits above the next one's floor takes the queue with it.

@@ -14,6 +14,7 @@ import io.quorate.region.api.RowLock;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.Version;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.MvccReader;
@@ -44,9 +45,14 @@ public final class PessimisticLockCommand implements WriteCommand {
 
     private final PessimisticLock request;
     private final boolean acceptsPending;
+    private final DecidedLocks pendingLocks;
 
     /// @param acceptsPending see [io.quorate.region.api.RegionCall#acceptsPending]
-    public PessimisticLockCommand(PessimisticLock request, boolean acceptsPending) {
+    /// @param pendingLocks the undecided locks on which it may be granted, with the commit timestamps
+    ///     that they have unless an entry is lost
+    public PessimisticLockCommand(
+            PessimisticLock request, boolean acceptsPending, DecidedLocks pendingLocks) {
+        this.pendingLocks = pendingLocks;
         this.request = request;
         this.acceptsPending =
                 acceptsPending && !request.mode().isShared() && !request.mustNotExist();
@@ -99,8 +105,11 @@ public final class PessimisticLockCommand implements WriteCommand {
         }
         TxnWrites writes = new TxnWrites(reader);
         List<@Nullable ByteSlice> values = new ArrayList<>();
-        Timestamp forUpdate = forUpdate(reader);
         boolean inMemory = reader.held().hasRoomFor(request.keys().size());
+        for (ByteSlice key : pendingLocks.byKey().keySet()) {
+            assumeQueue(reader, reader.locks(key), inMemory);
+        }
+        Timestamp forUpdate = forUpdate(reader);
         long replyBytes = 0;
         KeyError duplicate = null;
         List<Dependency> dependencies = new ArrayList<>(0);
@@ -150,12 +159,45 @@ public final class PessimisticLockCommand implements WriteCommand {
                                 dependencies.isEmpty() ? null : dependencies));
     }
 
+    /// Has the reader show a key's pending locks as versions, if the row lock may be granted behind
+    /// them. That lock has to stay in memory. A request that does not accept pending versions takes
+    /// its turn too if it may wait, or later arrivals would keep it out, and its reply then waits for
+    /// the decisions. The last lock of a full queue stays in the way.
+    private void assumeQueue(MvccReader reader, KeyLocks locks, boolean inMemory) {
+        LockRecord own = locks.of(request.start());
+        boolean isBehindQueue = own != null && !own.mode().isShared();
+        // A leader that is storing its row locks could not store one that is upgraded now.
+        boolean staysInMemory =
+                own == null
+                        ? inMemory && HeldLocks.takes(locks.key(), request.primary())
+                        : locks.isHeld(request.start()) && (inMemory || isBehindQueue);
+        boolean takesTurn =
+                acceptsPending || (request.waitMillis() > 0 && !request.mode().isShared());
+        if (!staysInMemory || !(isBehindQueue || takesTurn)) {
+            return;
+        }
+        List<LockRecord> queue = locks.queue();
+        int countMax = !isBehindQueue && locks.isQueueFull() ? queue.size() - 1 : queue.size();
+        List<Timestamp> commits = new ArrayList<>(countMax);
+        for (LockRecord lock : queue.subList(0, countMax)) {
+            Timestamp commit = pendingLocks.commitOf(locks.key(), lock.start());
+            if (commit == null) {
+                break;
+            }
+            commits.add(commit);
+        }
+        if (!commits.isEmpty()) {
+            reader.assumeQueue(locks, commits);
+        }
+    }
+
     /// Returns the key's newest pending update; null if there is none, or the reply waits for it.
     private static @Nullable Dependency dependencyOn(MvccReader reader, ByteSlice key) {
         List<Version> pending = reader.pendingVersions(key);
         Version update = newestPut(pending);
         return update != null && mayBuildOn(reader, key, pending)
-                ? new Dependency(key, update.record().start(), update.at())
+                ? new Dependency(
+                        key, update.record().start(), update.at(), reader.isQueued(key, update))
                 : null;
     }
 
@@ -166,6 +208,7 @@ public final class PessimisticLockCommand implements WriteCommand {
     /// | An insert or a deletion | A count of changed rows would reveal it |
     /// | A rollback | If it is lost, its transaction may still commit below the lock's floor |
     /// | The second phase of an update | It may refer to attached keys that its loss takes away |
+    /// | A mere lock at the end of a queue | Its timestamp becomes the floor, but no dependency. If another region loses it, a third writer may commit at that floor |
     private static boolean mayBuildOn(MvccReader reader, ByteSlice key, List<Version> pending) {
         for (Version version : pending) {
             if (version.isRollback() || version.record().kind() == WriteRecord.Kind.DELETE) {
@@ -173,8 +216,14 @@ public final class PessimisticLockCommand implements WriteCommand {
             }
         }
         Version update = newestPut(pending);
+        if (!pending.isEmpty()
+                && reader.isQueued(key, pending.getLast())
+                && !pending.getLast().equals(update)) {
+            return false;
+        }
         return update == null
-                || (reader.isPendingInOnePhase(key, update.record().start())
+                || ((reader.isQueued(key, update)
+                                || reader.isPendingInOnePhase(key, update.record().start()))
                         && reader.durableValue(key) != null);
     }
 

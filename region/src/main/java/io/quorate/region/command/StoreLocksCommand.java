@@ -2,6 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RegionReply.Done;
+import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.MvccReader;
 import java.util.List;
 
@@ -23,7 +24,12 @@ public final class StoreLocksCommand implements WriteCommand {
     public Outcome evaluate(MvccReader reader) {
         TxnWrites writes = new TxnWrites(reader);
         for (ByteSlice key : keys) {
-            writes.storeHeld(reader.locks(key));
+            KeyLocks locks = reader.locks(key);
+            // A row lock behind a queue must stay where the leader can drop it.
+            if (locks.queue().isEmpty()
+                    || locks.held().stream().allMatch(lock -> lock.mode().isShared())) {
+                writes.storeHeld(locks);
+            }
         }
         return writes.with(new Done(null));
     }

@@ -55,6 +55,9 @@ public final class MvccReader implements AutoCloseable {
     private PendingWrites pending = PendingWrites.NONE;
     private DecidedLocks decided = DecidedLocks.NONE;
 
+    /// By key: the versions that [#assumeQueue] shows, in the order of the queue.
+    private Map<ByteSlice, List<Version>> queuedVersions = Map.of();
+
     /// The version keys of the command's changes of new keys, in the order of its writes. They are
     /// not user keys, since one log entry may both delete a key and write it as a new one.
     private final Queue<ByteSlice> newVersions = new ArrayDeque<>(0);
@@ -177,6 +180,43 @@ public final class MvccReader implements AutoCloseable {
                         entries.forEach(entry -> assumed.add(key, entry.writesOf(key))));
     }
 
+    /// Shows the first locks of a key's queue as pending versions. The command must not write that
+    /// key, since the stored locks would be lost.
+    ///
+    /// @param commits the timestamps of these locks, one at least, in the order of the queue
+    public void assumeQueue(KeyLocks locks, List<Timestamp> commits) {
+        ByteSlice key = locks.key();
+        EngineBatch batch = new EngineBatch();
+        List<Version> versions = new ArrayList<>(commits.size());
+        for (Timestamp commit : commits) {
+            WriteRecord record = WriteRecord.committing(locks.stored().get(versions.size()));
+            versions.add(new Version(commit, record));
+            batch.put(Family.WRITE, VersionKey.encode(key, commit), record.encode());
+        }
+        List<LockRecord> rest =
+                new ArrayList<>(locks.stored().subList(commits.size(), locks.stored().size()));
+        if (rest.isEmpty()) {
+            batch.delete(Family.LOCK, key);
+        } else {
+            rest.set(0, rest.getFirst().promoted());
+            batch.put(Family.LOCK, key, LockRecord.encode(rest));
+        }
+        assume(key, batch);
+        if (queuedVersions.isEmpty()) {
+            queuedVersions = new HashMap<>();
+        }
+        queuedVersions.put(key, versions);
+    }
+
+    public boolean hasAssumedQueue() {
+        return !queuedVersions.isEmpty();
+    }
+
+    /// Returns whether a [pending version][#pendingVersions] stands for a lock of the key's queue.
+    public boolean isQueued(ByteSlice key, Version version) {
+        return queuedVersions.getOrDefault(key, List.of()).contains(version);
+    }
+
     /// Returns the key's commit and rollback records that a new leader may lack, in the order of the log.
     public List<Version> pendingVersions(ByteSlice key) {
         List<Version> versions = new ArrayList<>(0);
@@ -192,6 +232,7 @@ public final class MvccReader implements AutoCloseable {
                 }
             }
         }
+        versions.addAll(queuedVersions.getOrDefault(key, List.of()));
         return versions;
     }
 

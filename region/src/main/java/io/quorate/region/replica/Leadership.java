@@ -17,6 +17,7 @@ final class Leadership {
         private final HeldLocks held;
         private final RegionTail tail;
         private final DecidedTable decided = new DecidedTable();
+        private final PendingLocks pendingLocks = new PendingLocks();
         private volatile boolean synced;
 
         private Term(long number, HeldLocks held, RegionTail tail) {
@@ -36,6 +37,10 @@ final class Leadership {
 
         RegionTail tail() {
             return tail;
+        }
+
+        PendingLocks pendingLocks() {
+            return pendingLocks;
         }
 
         DecidedTable decided() {

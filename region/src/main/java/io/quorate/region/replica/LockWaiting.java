@@ -69,9 +69,15 @@ final class LockWaiting {
             return refusal;
         }
         WritePipeline.Work work =
-                WritePipeline.Work.of(
+                new WritePipeline.Work(
                         request.header(),
-                        new PessimisticLockCommand(request, call.acceptsPending()));
+                        request.keys(),
+                        false,
+                        List.of(),
+                        null,
+                        (_, pending) ->
+                                new PessimisticLockCommand(
+                                        request, call.acceptsPending(), pending));
         Claim.Kind kind = request.keys().size() == 1 ? Claim.Kind.ONE_KEY : Claim.Kind.SEVERAL_KEYS;
         Claim claim = new Claim(request.start(), request.mode(), kind);
         RegionReply reply =
@@ -92,7 +98,7 @@ final class LockWaiting {
                 : reply;
     }
 
-    WritePipeline.Work workOf(Prewrite request, RegionCall call) {
+    WritePipeline.Work workOf(Prewrite request, RegionCall call, WholeCommit.@Nullable Part part) {
         List<Dependency> dependencies =
                 context.faults().keeps(RegionFaults.Rule.PREWRITE_CHECKS_DEPENDENCIES)
                         ? Objects.requireNonNullElse(call.dependencies(), List.of())
@@ -102,19 +108,21 @@ final class LockWaiting {
                 PrewriteCommand.keysOf(request),
                 request.computesCommit(),
                 PrewriteCommand.changedKeysOf(request),
-                newestRead ->
+                part,
+                (newestRead, pending) ->
                         new PrewriteCommand(
                                 request,
                                 NewKeys.decode(call.newKeys()),
                                 dependencies,
-                                DecidedLocks.NONE,
+                                part != null && part.mayQueue() ? pending : DecidedLocks.NONE,
                                 newestRead,
                                 context.faults().skipLockCheck()));
     }
 
-    RegionReply prewrite(Prewrite request, RegionCall call, long tryNanos) {
+    RegionReply prewrite(
+            Prewrite request, RegionCall call, WholeCommit.@Nullable Part part, long tryNanos) {
         return run(
-                workOf(request, call),
+                workOf(request, call, part),
                 new Claim(request.start(), RowLock.UPDATE, Claim.Kind.PREWRITE),
                 new WaitLimit(context.env(), request.waitMillis(), false),
                 tryNanos,

@@ -316,8 +316,9 @@ public final class RegionReplica {
         markChanged();
     }
 
+    /// @param part null unless the call belongs to a whole commit
     /// @param timeoutNanos for latches, quorum and disk; waits for locks are not counted
-    public RegionReply handle(RegionCall call, long timeoutNanos) {
+    public RegionReply handle(RegionCall call, WholeCommit.@Nullable Part part, long timeoutNanos) {
         Opened open = opened;
         if (open == null) {
             return new RegionError.ServerBusy("the region is being opened or closed");
@@ -328,7 +329,7 @@ public final class RegionReplica {
             count(call.request());
         }
         try {
-            RegionReply reply = answer(open, call, timeoutNanos);
+            RegionReply reply = answer(open, call, part, timeoutNanos);
             if (call.declinesLargeReply() && LargeReplies.isLarge(reply)) {
                 return LargeReplies.DECLINED;
             }
@@ -348,7 +349,10 @@ public final class RegionReplica {
 
     /// As [WritePipeline#stage], for the requests that end a transaction. Null for any other, and for one that would wait.
     public @Nullable Supplier<RegionReply> stage(
-            RegionCall call, ProposalBatch batch, Deadline deadline) {
+            RegionCall call,
+            WholeCommit.@Nullable Part part,
+            ProposalBatch batch,
+            Deadline deadline) {
         RegionRequest request = call.request();
         Opened open = opened;
         if (open == null) {
@@ -358,7 +362,7 @@ public final class RegionReplica {
         Work work =
                 switch (request) {
                     case RegionRequest.Prewrite prewrite when prewrite.waitMillis() == 0 ->
-                            open.locks.workOf(prewrite, call);
+                            open.locks.workOf(prewrite, call, part);
                     case RegionRequest.Commit commit -> Work.of(header, new CommitCommand(commit));
                     case RegionRequest.Rollback rollback ->
                             Work.of(header, new RollbackCommand(rollback));
@@ -400,9 +404,18 @@ public final class RegionReplica {
         return !waiters.isEmpty();
     }
 
+    /// Wakes the waiters of keys whose stored locks are decided or gone. If the next writer has a row
+    /// already, they would only take its latch from that writer, so they wait for its lock instead.
     public void wakeLockWaiters(List<ByteSlice> keys) {
-        if (hasLockWaiters()) {
-            keys.forEach(waiters::wakeFirst);
+        Leadership.Term term = leadership.current();
+        for (ByteSlice key : hasLockWaiters() ? keys : List.<ByteSlice>of()) {
+            if (term == null
+                    || term.held().get(key).stream()
+                            .noneMatch(lock ->
+                                    !lock.mode().isShared()
+                                            && waiters.areAllBlockedBy(key, lock.mode()))) {
+                waiters.wakeFirst(key);
+            }
         }
     }
 
@@ -511,7 +524,8 @@ public final class RegionReplica {
         context.groups().changes().mark(groupId);
     }
 
-    private RegionReply answer(Opened open, RegionCall call, long timeoutNanos) {
+    private RegionReply answer(
+            Opened open, RegionCall call, WholeCommit.@Nullable Part part, long timeoutNanos) {
         RegionRequest request = call.request();
         Deadline deadline = Deadline.in(context.env(), timeoutNanos);
         return switch (request) {
@@ -543,7 +557,7 @@ public final class RegionReplica {
                                     : open.reads.onFollower())
                             .validate(validate, deadline);
             case RegionRequest.Prewrite prewrite ->
-                    open.locks.prewrite(prewrite, call, timeoutNanos);
+                    open.locks.prewrite(prewrite, call, part, timeoutNanos);
             case RegionRequest.PessimisticLock lock -> open.locks.lock(lock, call, timeoutNanos);
             case RegionRequest.PessimisticRollback rollback ->
                     run(open, request, new PessimisticRollbackCommand(rollback), deadline);

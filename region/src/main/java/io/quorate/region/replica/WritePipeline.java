@@ -34,6 +34,7 @@ import io.quorate.region.cache.CachedRows;
 import io.quorate.region.command.DecidedWrites;
 import io.quorate.region.command.LoadCommand;
 import io.quorate.region.command.PessimisticLockCommand;
+import io.quorate.region.command.PrewriteCommand;
 import io.quorate.region.command.StoreLocksCommand;
 import io.quorate.region.command.TransactionFiles;
 import io.quorate.region.command.VersionFiles;
@@ -49,7 +50,7 @@ import io.quorate.region.replica.concurrency.LockWaiters;
 import io.quorate.region.replica.concurrency.ReadGuard;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -127,16 +128,18 @@ final class WritePipeline {
     ///
     /// @param computesCommit whether it is a one-phase commit or an async prewrite
     /// @param changedKeys if it computes a commit, the keys whose readers may have to wait for it
+    /// @param part null unless it is a prewrite of a whole commit
     /// @param command given the newest read timestamp if it computes a commit, taken after readers can see that its keys are
-    ///     about to change
+    ///     about to change, and given the [pending locks][PendingLocks] of its keys
     record Work(
             RegionHeader header,
             List<ByteSlice> keys,
             boolean computesCommit,
             List<ByteSlice> changedKeys,
-            Function<Timestamp, WriteCommand> command) {
+            WholeCommit.@Nullable Part part,
+            BiFunction<Timestamp, DecidedLocks, WriteCommand> command) {
         static Work of(RegionHeader header, WriteCommand command) {
-            return new Work(header, command.keys(), false, List.of(), _ -> command);
+            return new Work(header, command.keys(), false, List.of(), null, (_, _) -> command);
         }
     }
 
@@ -203,7 +206,8 @@ final class WritePipeline {
                         keys,
                         true,
                         keys,
-                        newestRead -> new LoadCommand(request, keys, newestRead, format));
+                        null,
+                        (newestRead, _) -> new LoadCommand(request, keys, newestRead, format));
         Attempt attempt = new Attempt(work, deadline, null);
         attempt.loaded = request.page().range();
         return replyOf(attempt.run(null));
@@ -248,6 +252,12 @@ final class WritePipeline {
         RegionDescriptor region = machine.descriptor();
         RegionHeader header = new RegionHeader(region.id(), region.epoch());
         List<LockInfo> rest = term.held().in(region.range(), _ -> true);
+        // A row lock cannot be stored behind a pending lock. A stuck one must leave time for
+        // others.
+        WholeCommit.awaitAll(
+                context.env(),
+                term.pendingLocks().of(rest.stream().map(LockInfo::key).toList()).decisions(),
+                Deadline.exactlyIn(context.env(), deadline.leftNanos() / 2));
         while (!rest.isEmpty()) {
             List<ByteSlice> keys =
                     LockPage.of(rest, LOCKS_PER_ENTRY).locks().stream().map(LockInfo::key).toList();
@@ -314,13 +324,18 @@ final class WritePipeline {
     ///
     /// @param entry null if it writes nothing
     /// @param logged the decided locks that are gone once the entry is applied
-    /// @param awaited the entries that a reply waits for, unless it waits for `entry`
+    /// @param awaited what a reply waits for, unless it waits for `entry`
     private record Judged(
             WriteCommand command,
             WriteCommand.Outcome outcome,
             @Nullable RegionEntry entry,
             DecidedLocks logged,
-            PendingWrites awaited) {}
+            Awaited awaited) {}
+
+    /// The entries of the tail and the pending locks that a command has read.
+    private record Awaited(PendingWrites entries, PendingLocks.Copy locks) {
+        static final Awaited NOTHING = new Awaited(PendingWrites.NONE, PendingLocks.Copy.NONE);
+    }
 
     /// One run of a command from its latches to its answer.
     private final class Attempt {
@@ -399,7 +414,9 @@ final class WritePipeline {
             if (term == null || changed != null) {
                 return new Decision.Refused(changed == null ? routing.notLeading() : changed);
             }
-            // Both before the snapshot, which then has whatever they no longer have.
+            // In the order in which a commit moves, and before the snapshot, which then has the
+            // rest.
+            PendingLocks.Copy queued = term.pendingLocks().of(keys);
             DecidedLocks decided = term.decided().of(keys);
             PendingWrites pending = term.tail().of(keys);
             if (!pending.isEmpty()) {
@@ -407,28 +424,52 @@ final class WritePipeline {
             }
             // The store may have missed a safe point under which an earlier leader was surveyed.
             boolean mayLackSafePoint = !computesCommit && !term.isSynced();
-            Judged judged = evaluate(latch, term.held(), decided, pending);
+            Judged judged = evaluate(latch, term, queued, decided, pending);
             if (mayLackSafePoint && judged.command().opensFor() != null) {
                 return new Decision.Refused(NOT_SYNCED);
             }
             RegionEntry entry = judged.entry();
             if (entry != null) {
                 Written written = new Written(latch, term, judged);
-                return new Decision.Proposed(propose(written, entry, batch), judged, term);
+                RegionTail.Appending appending = propose(written, entry, batch);
+                followAsPart(appending, judged, term, queued);
+                return new Decision.Proposed(appending, judged, term);
             }
             change(term, judged);
             if (waiter != null
                     && judged.outcome().reply().error() instanceof KeyError.Locked locked) {
                 LockInfo lock = locked.lock();
                 LockWaiters.Waiter inLine = waiters.enlist(lock, waiter);
-                // A notice takes no latch, so it may have come during the evaluation.
-                if (decided.commitOf(lock.key(), lock.start()) == null
-                        && term.decided().has(lock)) {
+                // A lock becomes pending or decided without a latch, so perhaps during the
+                // evaluation.
+                if ((queued.commits().commitOf(lock.key(), lock.start()) == null
+                                && term.pendingLocks().has(lock))
+                        || (decided.commitOf(lock.key(), lock.start()) == null
+                                && term.decided().has(lock))) {
                     waiters.wakeFirst(lock.key());
                 }
                 return new Decision.InLine(locked, inLine);
             }
             return new Decision.Done(judged, term);
+        }
+
+        /// Tells a whole commit about the entry of its prewrite.
+        private void followAsPart(
+                RegionTail.Appending appending,
+                Judged judged,
+                Leadership.Term term,
+                PendingLocks.Copy queued) {
+            WholeCommit.Part part = work.part();
+            if (part != null
+                    && judged.command() instanceof PrewriteCommand prewrite
+                    && judged.outcome().reply() instanceof RegionReply.Prewritten done) {
+                List<WholeCommit> ahead =
+                        prewrite.predecessors().stream().map(queued::commitOf).toList();
+                if (!ahead.isEmpty()) {
+                    context.metrics().queuedCommits().increment();
+                }
+                part.proposed(appending, done.minCommit(), ahead, term.pendingLocks(), waiters);
+            }
         }
 
         /// Why the request is not even looked at.
@@ -452,7 +493,8 @@ final class WritePipeline {
 
         private Judged evaluate(
                 Latches.Holding latch,
-                HeldLocks held,
+                Leadership.Term term,
+                PendingLocks.Copy queued,
                 DecidedLocks decided,
                 PendingWrites pending) {
             CachedRows.Reader cached = machine.cache().rows().reader();
@@ -462,22 +504,31 @@ final class WritePipeline {
                                     snapshot,
                                     machine.descriptor().range(),
                                     machine.retention(),
-                                    held,
+                                    term.held(),
                                     context.faults())) {
                 reader.expect(keys, cached, machine.recordTimes());
                 reader.assumeTail(pending, decided);
                 DecidedWrites commits = DecidedWrites.assume(decided, reader);
                 // Before the command computes its own commit timestamp.
                 guard.read(commits.read());
-                WriteCommand ready = work.command().apply(publish());
+                term.pendingLocks()
+                        .dropOutdatedLocks(keys, reader, queued)
+                        .forEach(waiters::wakeFirst);
+                WriteCommand ready = work.command().apply(publish(), queued.commits());
                 if (ready instanceof PessimisticLockCommand) {
                     latch.markAsLocker();
                 }
                 WriteCommand.Outcome outcome = outcomeOf(ready, reader);
-                PendingWrites awaited =
-                        pending.isEmpty() || ready.mayAnswerAhead(reader, outcome.reply())
-                                ? PendingWrites.NONE
-                                : pending;
+                if (reader.hasAssumedQueue()) {
+                    term.pendingLocks().noteGrant();
+                }
+                Awaited awaited =
+                        (pending.isEmpty() && !reader.hasAssumedQueue())
+                                        || ready.mayAnswerAhead(reader, outcome.reply())
+                                ? Awaited.NOTHING
+                                : new Awaited(
+                                        pending,
+                                        reader.hasAssumedQueue() ? queued : PendingLocks.Copy.NONE);
                 if (ready.mayUseFiles() && commits.writes().isEmpty()) {
                     outcome = withFiles(outcome, reader);
                 }
@@ -649,7 +700,11 @@ final class WritePipeline {
                     return early;
                 }
             }
-            return replyAfter(proposed.appending().result(), judged);
+            RegionReply reply = replyAfter(proposed.appending().result(), judged);
+            // Its own entry implies those of the tail, but no decision.
+            return reply instanceof RegionReply.Answer && !awaitDecisions(judged)
+                    ? new RegionError.Undetermined()
+                    : reply;
         }
 
         /// Null if the time is up first.
@@ -697,8 +752,9 @@ final class WritePipeline {
         /// Returns the answer once the entries that it depends on are applied. If one is lost, so is
         /// the term, and the request starts again at the next leader.
         private RegionReply confirmedAfterTail(Judged judged, Leadership.Term term) {
-            if (!judged.awaited().isEmpty()) {
-                Boolean isApplied = judged.awaited().await(context.env(), deadline.leftNanos());
+            Awaited awaited = judged.awaited();
+            if (!awaited.entries().isEmpty()) {
+                Boolean isApplied = awaited.entries().await(context.env(), deadline.leftNanos());
                 if (isApplied == null) {
                     return new RegionError.ServerBusy("other requests work on the keys");
                 }
@@ -706,7 +762,18 @@ final class WritePipeline {
                     return routing.notLeading();
                 }
             }
+            if (!awaitDecisions(judged)) {
+                return new RegionError.ServerBusy("a commit of the keys is not decided");
+            }
             return confirmed(judged.outcome().reply(), term);
+        }
+
+        /// Returns whether the pending locks that a reply depends on are decided in time.
+        private boolean awaitDecisions(Judged judged) {
+            PendingLocks.Copy locks = judged.awaited().locks();
+            return locks.commits().isEmpty()
+                    || Boolean.TRUE.equals(
+                            WholeCommit.awaitAll(context.env(), locks.decisions(), deadline));
         }
 
         /// The answer, if this replica led without a break since before it read.

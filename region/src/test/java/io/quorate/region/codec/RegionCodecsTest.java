@@ -261,7 +261,7 @@ class RegionCodecsTest {
                         HEADER, List.of(range), START, Timestamp.ZERO, LATER, List.of(START)),
                 new RegionRequest.CheckSecondaryLocks(HEADER, keys, START, LATER, true),
                 new RegionRequest.CheckDependency(
-                        HEADER, new Dependency(keys.getFirst(), START, LATER)),
+                        HEADER, new Dependency(keys.getFirst(), START, LATER, true)),
                 new RegionRequest.Commit(HEADER, keys, START, LATER),
                 new RegionRequest.Rollback(HEADER, keys, START, true),
                 new RegionRequest.CheckTxnStatus(HEADER, KEY, START, LATER, START, true, false),

@@ -222,7 +222,8 @@ final class ScriptWorld {
                         new Dependency(
                                 ByteSlice.utf8(parts[0]),
                                 ScriptLine.parseTime(parts[1]),
-                                ScriptLine.parseTime(parts[2])));
+                                ScriptLine.parseTime(parts[2]),
+                                false));
             }
         }
         return versions;
@@ -351,7 +352,8 @@ final class ScriptWorld {
                                 ? new HeldLock(
                                         RowLock.valueOf(line.text("upgraded")), line.time("start"))
                                 : null),
-                false);
+                false,
+                DecidedLocks.NONE);
     }
 
     private static WriteCommand checkTxnStatus(ScriptLine line) {

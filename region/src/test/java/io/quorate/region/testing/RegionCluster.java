@@ -163,7 +163,11 @@ public final class RegionCluster implements AutoCloseable {
     }
 
     public RegionCluster(long seed) {
-        this(seed, OPTIONS, RegionFaults.NONE);
+        this(seed, RegionFaults.NONE);
+    }
+
+    public RegionCluster(long seed, RegionFaults faults) {
+        this(seed, OPTIONS, faults);
     }
 
     public SimWorld world() {

@@ -12,6 +12,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionCall;
@@ -148,9 +149,17 @@ final class CommitDriver {
                         plan.limit().latest(),
                         plan.reads().isEmpty()
                                 && fitsOneRequest()
+                                && !followsQueue()
                                 && env.allows(Shortcut.ONE_PHASE_COMMIT),
                         plan.protocol());
         this.backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
+    }
+
+    /// Whether it can queue behind the lock of a pending commit, for which one phase would wait.
+    private boolean followsQueue() {
+        return plan.dependencies().stream().anyMatch(Dependency::isQueued)
+                && plan.protocol() == CommitProtocol.ASYNC
+                && !isPaged();
     }
 
     /// Whether the mutations lie in one region, and are few enough for one Raft entry.

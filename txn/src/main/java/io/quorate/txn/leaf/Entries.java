@@ -95,6 +95,7 @@ final class Entries {
                     out.putBytes(dependency.key());
                     out.putLong(dependency.start().value());
                     out.putLong(dependency.commit().value());
+                    out.putBoolean(dependency.isQueued());
                 });
     }
 
@@ -105,7 +106,8 @@ final class Entries {
                         new Dependency(
                                 copyOf(in.getBytes()),
                                 new Timestamp(in.getLong()),
-                                new Timestamp(in.getLong())));
+                                new Timestamp(in.getLong()),
+                                in.getBoolean()));
     }
 
     static void putRanges(List<KeyRange> ranges, ByteWriter out) {

@@ -9,11 +9,15 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
@@ -48,6 +52,7 @@ final class OneLeader implements AutoCloseable {
     static final int REGIONS = 10;
     static final NodeId LEADER = new NodeId(1);
     static final NodeId FOLLOWER = new NodeId(2);
+    private static final NodeId FOURTH = new NodeId(4);
 
     final RegionCluster stores;
     final SimWorld world;
@@ -57,6 +62,9 @@ final class OneLeader implements AutoCloseable {
 
     /// The rules that the gateway breaks.
     final Set<TxnFaults.Rule> disabled = EnumSet.noneOf(TxnFaults.Rule.class);
+
+    /// The rules that the stores break.
+    final Set<RegionFaults.Rule> disabledInRegions = EnumSet.noneOf(RegionFaults.Rule.class);
 
     /// The cluster version that a remote gateway knows of.
     int clusterVersion = VersionRange.SUPPORTED.newest();
@@ -78,7 +86,9 @@ final class OneLeader implements AutoCloseable {
     }
 
     OneLeader(long seed, int loops, int appliers, boolean isGatewayRemote, int regions) {
-        stores = new RegionCluster(seed).withLoops(loops, appliers);
+        stores =
+                new RegionCluster(seed, new RegionFaults(false, disabledInRegions))
+                        .withLoops(loops, appliers);
         world = stores.world();
         stores.observingWrites((node, batch) ->
                 writes.add(new Written(node, Thread.currentThread(), world.steps(), batch)));
@@ -199,10 +209,45 @@ final class OneLeader implements AutoCloseable {
     /// Has each Raft round of the leader take that long. As over TCP, no append overtakes another.
     void delayReplication(Duration round) {
         LinkQuality steady = new LinkQuality(round.toNanos() / 2, round.toNanos() / 2, 0, 0, 0, 0);
-        for (NodeId follower : RegionCluster.NODES.subList(1, RegionCluster.NODES.size())) {
+        for (NodeId follower : stores.machines().subList(1, stores.machines().size())) {
             world.network().quality(LEADER, follower, steady);
             world.network().quality(follower, LEADER, steady);
         }
+    }
+
+    /// Moves a region's replica from a follower to a fourth store. No other region then has the same
+    /// followers, so it can [lose its leader][#cutLeaderOf] alone.
+    void replaceFollower(int region, NodeId follower) {
+        if (!stores.machines().contains(FOURTH)) {
+            stores.add(FOURTH);
+            stores.awaitRunning(FOURTH);
+        }
+        RegionId id = world.call(env, () -> router.regionOf(key(region, "")).id());
+        RegionCluster.Node leader = stores.node(LEADER);
+        for (MemberChange change :
+                List.of(MemberChange.addLearner(FOURTH), MemberChange.replace(follower, FOURTH))) {
+            assertThat(world.call(leader.env(), () -> leader.store().changeMembers(id, change)))
+                    .isInstanceOf(ProposeResult.Applied.class);
+            world.runFor(Duration.ofSeconds(1));
+        }
+    }
+
+    List<NodeId> followersOf(ByteSlice key) {
+        return stores
+                .node(LEADER)
+                .store()
+                .locate(KeyRange.prefix(key))
+                .getFirst()
+                .region()
+                .replicas()
+                .stream()
+                .filter(node -> !node.equals(LEADER))
+                .toList();
+    }
+
+    /// Cuts the first store off from the followers of a key's region.
+    void cutLeaderOf(ByteSlice key) {
+        world.network().partition(List.of(LEADER), followersOf(key));
     }
 
     /// The keys that have locks in a store's engine.

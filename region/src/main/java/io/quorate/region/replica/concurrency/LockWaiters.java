@@ -162,6 +162,19 @@ public final class LockWaiters {
         }
     }
 
+    /// Returns whether all waiters of a key are lock requests that conflict with a mode.
+    public boolean areAllBlockedBy(ByteSlice key, RowLock mode) {
+        lock.lock();
+        try {
+            return queues.getOrDefault(key, List.of()).stream()
+                    .map(Waiter::claim)
+                    .allMatch(claim ->
+                            claim.kind != Claim.Kind.PREWRITE && claim.mode.conflictsWith(mode));
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void wakeNext(List<Waiter> queue) {
         List<Waiter> inTurn = new ArrayList<>();
         RowLock granted = null;

@@ -13,6 +13,7 @@ final class HotPaths {
 
     static final List<String> METRICS =
             List.of(
+                    "quorate_region_queued_commits_total",
                     "quorate_region_splits_total",
                     "quorate_region_merges_total",
                     "quorate_region_swept_versions_total");

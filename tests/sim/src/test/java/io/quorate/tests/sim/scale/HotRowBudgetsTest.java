@@ -7,7 +7,6 @@ import io.quorate.tests.sim.scale.HotCluster.Measurement;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -18,22 +17,6 @@ import org.junit.jupiter.api.TestFactory;
 /// `-Dquorate.cases=REGEX` runs only the cases with a matching name, such as `counter|tpcb-split`.
 /// Each case prints its figures.
 class HotRowBudgetsTest {
-    /// The cases that miss their budget. Such a case fails once it meets the budget, so that its
-    /// line is removed. The blank lines let changes of neighbouring lines merge.
-    private static final Set<String> KNOWN_MISSES =
-            Set.of(
-                    """
-                    merchant-split
-
-                    tpcb-split
-
-                    payment-split
-
-                    sale-split
-                    """
-                            .strip()
-                            .split("\\s+", -1));
-
     private static final Duration SYNC = Duration.ofMillis(2);
 
     /// Makes the seconds that merges and transfers need cheap to simulate.
@@ -201,12 +184,7 @@ class HotRowBudgetsTest {
     }
 
     private static void judge(String name, boolean isMet, String figures) {
-        if (KNOWN_MISSES.contains(name)) {
-            print(name, "a known miss");
-            assertThat(isMet).as("%s has %s; remove it from KNOWN_MISSES", name, figures).isFalse();
-        } else {
-            assertThat(isMet).as("%s misses its budget: %s", name, figures).isTrue();
-        }
+        assertThat(isMet).as("%s misses its budget: %s", name, figures).isTrue();
     }
 
     private static String describe(Measurement run) {

@@ -1,0 +1,331 @@
+package io.quorate.txn.protocol;
+
+import static io.quorate.txn.protocol.OneLeader.FOLLOWER;
+import static io.quorate.txn.protocol.OneLeader.LEADER;
+import static io.quorate.txn.protocol.OneLeader.key;
+import static io.quorate.txn.protocol.ProtocolWorld.MILLI;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Promise;
+import io.quorate.region.api.KeyError;
+import io.quorate.region.api.RegionFaults;
+import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
+import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.LockRecord;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.Transaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Whole commits that follow each other on a key before the first is durable. All times are simulated.
+class QueuedCommitsTest {
+    private static final ByteSlice LEFT = key(0, "warm");
+    private static final ByteSlice RIGHT = key(1, "warm");
+    private static final long ROUND_MILLIS = 40;
+    private static final String QUEUED = "quorate_region_queued_commits_total";
+
+    @Test
+    void commitsOverSeveralRegionsShareRounds() {
+        play(cluster -> {
+            long beganNanos = cluster.world.nowNanos();
+            together(cluster, 16, each -> Counters.increment(each, LEFT, RIGHT));
+
+            assertThat(cluster.world.nowNanos() - beganNanos).isLessThan(2 * ROUND_MILLIS * MILLI);
+            assertThat(cluster.read("warm")).startsWith("16", "16");
+            cluster.sleep(600);
+            assertThat(cluster.storedLocks(LEADER)).isEmpty();
+        });
+    }
+
+    @Test
+    void aCommitInOneRegionQueuesAsAnAsyncOne() {
+        play(cluster -> {
+            Promise<String> first = appendBoth(cluster, new Cancellation());
+            long beganNanos = cluster.world.nowNanos();
+            together(cluster, 1, each -> Counters.increment(each, LEFT));
+
+            assertThat(cluster.world.nowNanos() - beganNanos)
+                    .isLessThan(ROUND_MILLIS * 3 / 2 * MILLI);
+            assertThat(cluster.metric(LEADER, QUEUED)).isEqualTo(1);
+            assertThat(first.await()).isEqualTo(Counters.COMMITTED);
+            assertThat(cluster.read("warm")).startsWith("2", "1");
+        });
+    }
+
+    @Test
+    void aQueueHasAtMost64Locks() {
+        play(cluster -> {
+            together(cluster, 80, each -> Counters.increment(each, LEFT, RIGHT));
+
+            assertThat(
+                            storedQueues(cluster)
+                                    .mapToInt(locks -> LockRecord.decodeAll(locks).size())
+                                    .max())
+                    .hasValue(64);
+            assertThat(cluster.read("warm")).startsWith("80", "80");
+        });
+    }
+
+    /// The primary's lock lists the long key.
+    @Test
+    void noLockJoinsAQueueOf16KiB() {
+        ByteSlice longKey = key(1, "k".repeat(900));
+        play(cluster -> {
+            together(
+                    cluster,
+                    40,
+                    each -> {
+                        Counters.increment(each, LEFT);
+                        each.statement()
+                                .put(
+                                        longKey.concat(
+                                                ByteSlice.utf8("" + cluster.world.nowNanos())),
+                                        LEFT);
+                    });
+
+            assertThat(storedQueues(cluster).mapToInt(ByteSlice::length).max().orElseThrow())
+                    .isBetween(15 << 10, 17 << 10);
+            assertThat(cluster.read("warm")).startsWith("40");
+        });
+    }
+
+    @Test
+    void aLockThatAcceptsNoPendingVersionKeepsItsTurn() {
+        play(cluster -> {
+            Promise<String> first = appendBoth(cluster, new Cancellation());
+            Promise<String> careful = cluster.start(() -> cluster.lockNewest(LEFT));
+            cluster.sleep(2);
+            Promise<Integer> later =
+                    cluster.start(() -> Counters.increment(Counters.begin(cluster), LEFT));
+            cluster.sleep(ROUND_MILLIS / 2);
+            assertThat(careful.isDone()).isFalse();
+
+            assertThat(careful.await()).isEqualTo("1");
+            assertThat(first.await()).isEqualTo(Counters.COMMITTED);
+            assertThat(later.isDone()).isFalse();
+        });
+    }
+
+    @Test
+    void aCancelFailsNoSuccessor() {
+        play(cluster -> {
+            Cancellation statement = new Cancellation();
+            Promise<String> first = appendBoth(cluster, new Cancellation());
+            Promise<String> second = appendBoth(cluster, statement);
+            Promise<String> third = appendBoth(cluster, new Cancellation());
+            statement.cancel("by the test");
+
+            assertThat(List.of(first.await(), second.await(), third.await()))
+                    .containsOnly(Counters.COMMITTED);
+            assertThat(cluster.read("warm")).startsWith("3", "3");
+        });
+    }
+
+    @Test
+    void aSplitOrTransferFailsNoHolderBehindAQueue() {
+        List<Consumer<OneLeader>> changes =
+                List.of(
+                        cluster -> cluster.split(key(0, "m")),
+                        cluster -> cluster.moveLeader(cluster.router, 0, FOLLOWER));
+        for (Consumer<OneLeader> change : changes) {
+            play(cluster -> {
+                appendBoth(cluster, new Cancellation());
+                Transaction holder = Counters.begin(cluster);
+                Counters.increment(holder, LEFT);
+                change.accept(cluster);
+                Promise<Integer> next =
+                        cluster.start(() -> Counters.increment(Counters.begin(cluster), LEFT));
+                cluster.sleep(5 * ROUND_MILLIS);
+
+                holder.commit(Timestamp.MAX);
+
+                assertThat(next.await()).isEqualTo(3);
+            });
+        }
+    }
+
+    @Test
+    void anUpgradeWaitsForTheQueueWhileTheLeaderStoresItsLocks() {
+        play(cluster -> {
+            Transaction child = Counters.begin(cluster);
+            child.beginStatement();
+            child.statement().lock(List.of(LEFT), RowLock.KEY_SHARE, WaitPolicy.WAIT);
+            appendBoth(cluster, new Cancellation());
+            cluster.start(() -> {
+                cluster.moveLeader(cluster.router, 0, FOLLOWER);
+                return true;
+            });
+            cluster.sleep(2);
+
+            assertThat(Counters.increment(child, LEFT)).isEqualTo(2);
+
+            assertThat(child.hasDependencies()).isFalse();
+            assertThat(Counters.commit(child)).isEqualTo(Counters.COMMITTED);
+        });
+    }
+
+    @Test
+    void aSuccessorFailsIfItsPredecessorLosesAnEntryInAnotherRegion() {
+        playLosingTheRightLeader(cluster -> {
+            Promise<String> first = appendBoth(cluster, new Cancellation());
+            Transaction second = Counters.begin(cluster);
+            assertThat(Counters.increment(second, LEFT)).isEqualTo(2);
+            Promise<String> outcome = cluster.start(() -> Counters.commit(second));
+            cluster.sleep(2 * ROUND_MILLIS);
+
+            assertThat(cluster.metric(LEADER, QUEUED)).isEqualTo(1);
+            assertThat(outcome.await()).isEqualTo("40001");
+            String value = first.await().equals(Counters.COMMITTED) ? "1" : "0";
+            assertThat(cluster.read("warm")).startsWith(value, value);
+        });
+    }
+
+    /// The row lock is taken on the pending version, and its reply waits for a decision that never
+    /// comes. The predecessor then commits after the request's timestamp.
+    @Test
+    void aRowLockDoesNotOutlastTheTimestampOfItsPendingVersion() {
+        playLosingTheRightLeader(cluster -> {
+            Promise<String> first = appendBoth(cluster, new Cancellation());
+            Timestamp start = cluster.stores.oracle().next();
+            Promise<RegionReply.Answer> locked =
+                    cluster.start(() ->
+                            cluster.ask(
+                                    LEFT,
+                                    header ->
+                                            new RegionRequest.PessimisticLock(
+                                                    header,
+                                                    List.of(LEFT),
+                                                    LEFT,
+                                                    start,
+                                                    start,
+                                                    30_000,
+                                                    9_000,
+                                                    false,
+                                                    false,
+                                                    true,
+                                                    RowLock.UPDATE,
+                                                    null)));
+
+            assertThat(first.await()).isEqualTo(Counters.COMMITTED);
+            assertThat(locked.await().error()).isInstanceOf(KeyError.WriteConflict.class);
+        });
+    }
+
+    /// The first commit only locks the row, and is rolled back. If its timestamp were the floor of the
+    /// second transaction, the third, which draws no timestamp, could commit at that floor unnoticed.
+    @Test
+    void noUpdateIsLostBehindAPendingCommitThatOnlyLocksTheRow() {
+        playLosingTheRightLeader(cluster -> {
+            Transaction third = cluster.writing(1, "warm", "1");
+            Transaction first = Counters.begin(cluster);
+            first.beginStatement();
+            first.statement().lockNewest(LEFT, RowLock.NO_KEY_UPDATE);
+            Counters.increment(first, RIGHT);
+            Transaction second = Counters.begin(cluster);
+            Promise<Integer> granted = cluster.start(() -> Counters.increment(second, LEFT));
+            cluster.sleep(2);
+            Cancellation statement = new Cancellation();
+            Promise<String> lost =
+                    cluster.start(() -> statement.call(cluster.env, () -> Counters.commit(first)));
+            cluster.sleep(2 * ROUND_MILLIS);
+            statement.cancel("by the test");
+            assertThat(lost.await()).isEqualTo("57014");
+            assertThat(granted.await()).isEqualTo(1);
+
+            Promise<String> outcome = cluster.start(() -> Counters.commit(third));
+            cluster.sleep(5 * ROUND_MILLIS);
+
+            assertThat(List.of(Counters.commit(second), outcome.await()))
+                    .containsExactlyInAnyOrder(Counters.COMMITTED, "40001");
+        });
+    }
+
+    @Test
+    void aCommitThatOneRegionRefusesReleasesNothing() {
+        play(cluster -> assertThat(isGrantedBehindARefusedCommit(cluster)).isFalse());
+    }
+
+    @Test
+    void aReleaseBeforeTheLastAppendGrantsAVersionThatIsNotThere() {
+        play(cluster -> {
+            cluster.disabledInRegions.add(RegionFaults.Rule.RELEASE_WAITS_FOR_ALL_APPENDS);
+            assertThat(isGrantedBehindARefusedCommit(cluster)).isTrue();
+        });
+    }
+
+    /// Another transaction holds the key that the commit writes in its second region.
+    private static boolean isGrantedBehindARefusedCommit(OneLeader cluster) {
+        cluster.locking(List.of(RIGHT), "7");
+        Transaction first = cluster.writing(2, "warm", "1");
+        cluster.start(() -> Counters.commit(first));
+        cluster.sleep(2);
+        Promise<Integer> second =
+                cluster.start(() -> Counters.increment(Counters.begin(cluster), LEFT));
+        cluster.sleep(5 * ROUND_MILLIS);
+        return second.isDone();
+    }
+
+    private static void play(Consumer<OneLeader> scenario) {
+        try (OneLeader cluster = new OneLeader(1, 1, 1, false, 2)) {
+            cluster.delayReplication(Duration.ofMillis(ROUND_MILLIS));
+            cluster.run(() -> scenario.accept(cluster));
+        }
+    }
+
+    /// The right key's region commits nothing until it has another leader. The left one keeps its own.
+    private static void playLosingTheRightLeader(Consumer<OneLeader> scenario) {
+        try (OneLeader cluster = new OneLeader(1, 1, 1, true, 2)) {
+            cluster.replaceFollower(1, FOLLOWER);
+            cluster.delayReplication(Duration.ofMillis(ROUND_MILLIS));
+            cluster.run(() -> {
+                cluster.put(2, "warm", "0");
+                cluster.cutLeaderOf(RIGHT);
+                scenario.accept(cluster);
+            });
+            assertThat(cluster.stores.leaderOf(LEFT)).isEqualTo(LEADER);
+        }
+    }
+
+    /// Increments both keys, and returns when that commit is appended.
+    private static Promise<String> appendBoth(OneLeader cluster, Cancellation statement) {
+        Transaction transaction = Counters.begin(cluster);
+        Counters.increment(transaction, LEFT, RIGHT);
+        Promise<String> outcome =
+                cluster.start(
+                        () -> statement.call(cluster.env, () -> Counters.commit(transaction)));
+        cluster.sleep(2);
+        return outcome;
+    }
+
+    private static void together(OneLeader cluster, int clients, Consumer<Transaction> work) {
+        List<Promise<String>> outcomes = new ArrayList<>();
+        for (int i = 0; i < clients; i++) {
+            outcomes.add(
+                    cluster.start(() -> {
+                        Transaction transaction = Counters.begin(cluster);
+                        work.accept(transaction);
+                        return Counters.commit(transaction);
+                    }));
+        }
+        assertThat(outcomes).map(Promise::await).containsOnly(Counters.COMMITTED);
+    }
+
+    /// The encoded locks of the first key, each time that the leader has stored them.
+    private static Stream<ByteSlice> storedQueues(OneLeader cluster) {
+        return cluster.writesOf(LEADER).stream()
+                .flatMap(written -> written.batch().writes().stream())
+                .filter(write -> write.family() == Family.LOCK && write.key().equals(LEFT))
+                .map(write -> write.value())
+                .filter(Objects::nonNull);
+    }
+}
