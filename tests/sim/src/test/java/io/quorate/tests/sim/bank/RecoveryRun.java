@@ -8,8 +8,12 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionLocation;
 import io.quorate.region.internal.recovery.RegionRecovery;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.testing.MemoryEngine;
@@ -17,6 +21,7 @@ import io.quorate.region.testing.MemoryStorage;
 import io.quorate.server.recovery.Recovery;
 import io.quorate.server.recovery.RecoveryPlan;
 import io.quorate.server.recovery.Survivor;
+import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.Faults;
@@ -123,6 +128,47 @@ final class RecoveryRun implements AutoCloseable {
         HaltJudge.judge(world, plan);
         haveClocksJumped = plan.kinds().contains(FaultKind.CLOCK_JUMP);
         world.runFor(Duration.ofMillis(random.between(0, 3_000)));
+    }
+
+    /// Has clients on each node repeat a statement without a pause, until their nodes stop. Syncs
+    /// become slow, so that the commits overlap.
+    void repeat(String statement, int clientsPerNode) {
+        for (Cluster.Node node : cluster.running()) {
+            world.machine(node.id()).diskSpeed(new DiskSpeed(10_000_000, 20_000_000, 0));
+            for (int i = 0; i < clientsPerNode; i++) {
+                node.env()
+                        .tasks()
+                        .start(
+                                "client",
+                                () -> {
+                                    SqlConversation session = engines.converse(node);
+                                    while (true) {
+                                        session.execute(statement);
+                                    }
+                                });
+            }
+        }
+    }
+
+    /// Loses the leader's messages of the region that has the last keys, and chooses one of its
+    /// followers as the survivor.
+    void stallLastRegion() {
+        RegionLocation last =
+                cluster.regionsOf(Cluster.NODES.getFirst()).locate(KeyRange.ALL).getLast();
+        GroupId stalled = last.region().id().group();
+        survivors.add(
+                Cluster.NODES.stream()
+                        .filter(node -> !node.equals(last.leader()))
+                        .findFirst()
+                        .orElseThrow());
+        world.network()
+                .filterMessages((from, _, message) ->
+                        message instanceof RaftBatch batch && from.equals(last.leader())
+                                ? new RaftBatch(
+                                        batch.groups().stream()
+                                                .filter(each -> !each.group().equals(stalled))
+                                                .toList())
+                                : message);
     }
 
     /// Destroys all nodes but some, which then lose their power.

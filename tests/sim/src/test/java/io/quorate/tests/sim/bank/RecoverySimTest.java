@@ -50,6 +50,49 @@ final class RecoverySimTest {
                 });
     }
 
+    /// Every other commit of a counter also writes a region whose entries do not reach the survivor.
+    /// Those in between have all their locks there, but are queued behind an incomplete one.
+    @Test
+    @LongTier
+    void aQueueIsRolledBackFromItsFirstIncompleteTransactionOn() {
+        try (RecoveryRun run = new RecoveryRun(0)) {
+            run.sql(
+                    Cluster.NODES.getFirst(),
+                    "CREATE TABLE counter (id INT PRIMARY KEY, n INT)",
+                    "INSERT INTO counter VALUES (1, 0)",
+                    "CREATE TABLE event (side INT, n INT, PRIMARY KEY (side, n))",
+                    "ALTER TABLE event SPLIT AT (0), (1)",
+                    """
+                    CREATE FUNCTION bump() RETURNS void LANGUAGE plpgsql AS $$
+                    DECLARE next INT;
+                    BEGIN
+                      UPDATE counter SET n = n + 1 WHERE id = 1 RETURNING n INTO next;
+                      INSERT INTO event VALUES (next % 2, next);
+                    END $$\
+                    """);
+            run.runFor(Duration.ofSeconds(15));
+            run.repeat("SELECT bump()", 4);
+            run.runFor(Duration.ofMillis(400));
+            run.stallLastRegion();
+            run.runFor(Duration.ofMillis(200));
+            run.destroy(1, false);
+
+            RecoveryRun.Told told = run.recover(true);
+            run.start();
+
+            assertThat(told.changes())
+                    .filteredOn(line -> line.matches("rolled.back\\tquorate.public.counter\\t.*"))
+                    .as("%s", told.changes())
+                    .hasSizeGreaterThan(2);
+            assertThat(
+                            run.sql(
+                                            new NodeId(4),
+                                            "SELECT (SELECT n FROM counter), count(*)::int, max(n) FROM event")
+                                    .getFirst())
+                    .satisfies(row -> assertThat(row).containsOnly(row[0]).doesNotContain(0));
+        }
+    }
+
     @Test
     void slotsAndBackupsDoNotGoOnAfterARecovery() {
         NodeId old = Cluster.NODES.getFirst();
