@@ -130,7 +130,7 @@ public final class Dependencies {
                     return true;
                 }
                 case Delivery.Refused(KeyError.Locked(LockInfo lock)) -> {
-                    if (!(resolver.resolveForWrite(lock, keys) instanceof Resolution.Cleared)) {
+                    if (!(resolver.resolvePredecessor(lock) instanceof Resolution.Cleared)) {
                         backoff.pause();
                     }
                 }

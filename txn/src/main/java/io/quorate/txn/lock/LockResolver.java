@@ -55,7 +55,7 @@ public final class LockResolver {
 
     private final RegionCalls calls;
     private final TimestampOracle oracle;
-    private final LockQueues queues = new LockQueues(this::resolveFirst);
+    private final LockQueues queues = new LockQueues(this::resolvePredecessor);
     private final AsyncRecovery recovery;
     private final DecidedCache decided = new DecidedCache();
     private final StatusInquiries inquiries = new StatusInquiries(decided, this::askNow);
@@ -217,24 +217,25 @@ public final class LockResolver {
                 : act(met, asked, Timestamp.ZERO, List.of(met.key()));
     }
 
-    /// Resolves the first lock of a queue, without waiting for it to expire. All its prewrites were
-    /// appended before anybody queued behind it, so a missing one was lost with a leader.
+    /// Resolves the first lock of a queue or the lock of a dependency, without waiting for it to
+    /// expire. All prewrites of its transaction were appended before anybody built on it, so a missing
+    /// one was lost with a leader.
     ///
     /// 1. The transaction loses its prewrite of another key.
-    /// 2. A successor locks that key, and queues behind the first lock.
+    /// 2. A successor locks that key, and then queues behind the given lock or settles.
     /// 3. The repeated prewrite waits for the successor, while heartbeats keep both alive.
     ///
     /// The deadlock detector does not see the successor's wait, so only this rollback ends the cycle.
-    private Resolution resolveFirst(LockInfo first) {
-        Decision known = decided.get(first.start());
+    Resolution resolvePredecessor(LockInfo met) {
+        Decision known = decided.get(met.start());
         StatusAnswer asked =
                 known == null
-                        ? askAsIfExpired(first.primary(), first.start())
+                        ? askAsIfExpired(met.primary(), met.start())
                         : new StatusAnswer.Decided(known);
         if (asked instanceof StatusAnswer.Decided(Decision decision)) {
-            decided.put(first.start(), decision);
+            decided.put(met.start(), decision);
         }
-        return act(first, asked, Timestamp.ZERO, List.of(first.key()));
+        return act(met, asked, Timestamp.ZERO, List.of(met.key()));
     }
 
     /// @param read the timestamp of a reader; zero for a writer

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.Transactions;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
@@ -21,7 +22,11 @@ final class Counters {
     private Counters() {}
 
     static Transaction begin(OneLeader cluster) {
-        Transaction transaction = cluster.transactions.begin(LOCKING);
+        return begin(cluster.transactions);
+    }
+
+    static Transaction begin(Transactions gateway) {
+        Transaction transaction = gateway.begin(LOCKING);
         transaction.acceptPendingVersions(true);
         return transaction;
     }

@@ -5,10 +5,14 @@ import static io.quorate.txn.protocol.OneLeader.LEADER;
 import static io.quorate.txn.protocol.OneLeader.key;
 import static io.quorate.txn.protocol.ProtocolWorld.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionReply;
@@ -16,7 +20,11 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.LockRecord;
+import io.quorate.region.testing.RegionCluster;
+import io.quorate.sim.SimMachine;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.Transactions;
+import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
@@ -187,6 +195,58 @@ class QueuedCommitsTest {
             assertThat(outcome.await()).isEqualTo("40001");
             String value = first.await().equals(Counters.COMMITTED) ? "1" : "0";
             assertThat(cluster.read("warm")).startsWith(value, value);
+        });
+    }
+
+    /// The predecessor's repeated prewrite waits for a row lock of the successor, whose own wait the
+    /// deadlock detector does not see. A predecessor that had locked that row would fail instead.
+    @Test
+    void aSuccessorThatSettlesDoesNotWaitForAPredecessorThatWaitsForIt() {
+        playLosingTheRightLeader(cluster -> {
+            cluster.put(1, "primary", "0");
+            Transaction optimistic = cluster.writing(2, "warm", "1");
+            Promise<String> first = cluster.start(() -> Counters.commit(optimistic));
+            cluster.sleep(2);
+            List<NodeId> candidates = cluster.followersOf(RIGHT);
+            SimMachine firstGateway = cluster.world.machine(cluster.env.node());
+            RegionCluster.Node gateway = cluster.stores.node(FOLLOWER);
+            Env env = gateway.env();
+            Promise<Boolean> isLost = new Promise<>();
+            Runnable successor =
+                    () -> {
+                        Transaction second =
+                                Counters.begin(
+                                        new Transactions(
+                                                env,
+                                                cluster.stores.oracle(),
+                                                gateway.router(),
+                                                cluster.env::node,
+                                                TxnFaults.NONE));
+                        assertThat(Counters.increment(second, key(0, "primary"), LEFT))
+                                .isEqualTo(2);
+                        firstGateway.pause();
+                        while (!candidates.contains(cluster.stores.leaderOf(RIGHT))) {
+                            env.tasks().sleepNanos(MILLI);
+                        }
+                        assertThat(Counters.increment(second, RIGHT)).isEqualTo(1);
+                        firstGateway.resume();
+                        NodeId next = Objects.requireNonNull(cluster.stores.leaderOf(RIGHT));
+                        while (cluster.metric(next, "quorate_region_lock_waits_total") == 0) {
+                            env.tasks().sleepNanos(MILLI);
+                        }
+                        long beganNanos = cluster.world.nowNanos();
+
+                        assertThatThrownBy(second::settle).isInstanceOf(QuorateException.class);
+
+                        assertThat(cluster.world.nowNanos() - beganNanos).isLessThan(1_000 * MILLI);
+                        second.rollback();
+                        isLost.complete(second.hasLostDependency());
+                    };
+            env.tasks().start("successor", successor);
+
+            assertThat(isLost.await()).isTrue();
+            assertThat(first.await()).isEqualTo("40001");
+            assertThat(cluster.read("warm")).startsWith("0", "0");
         });
     }
 
