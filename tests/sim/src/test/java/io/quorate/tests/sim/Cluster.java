@@ -94,6 +94,7 @@ public final class Cluster {
     private boolean collects = true;
     private int tickMillis = 50;
     private int segmentBytes = 64 << 10;
+    private UnaryOperator<RaftStoreConfig> raftLimits = UnaryOperator.identity();
     private UnaryOperator<Env> envs = UnaryOperator.identity();
     private Function<Env, ? extends @Nullable SimulatedDisk> disks = _ -> null;
 
@@ -176,6 +177,26 @@ public final class Cluster {
     /// Replaces the tiny log segments. To be called before the world runs.
     public void logInSegmentsOf(int bytes) {
         segmentBytes = bytes;
+    }
+
+    /// Makes leaders refuse entries as busy beyond this backlog. To be called before the world runs.
+    public void limitUncommittedBytes(long bytes) {
+        raftLimits =
+                config ->
+                        new RaftStoreConfig(
+                                config.clusterId(),
+                                config.tickMillis(),
+                                config.electionTicks(),
+                                config.heartbeatTicks(),
+                                config.shards(),
+                                config.appliers(),
+                                config.segmentBytes(),
+                                config.extentBytes(),
+                                config.entryCacheBytesMax(),
+                                bytes,
+                                config.writeBytesMax(),
+                                config.snapshots(),
+                                config.faults());
     }
 
     /// Replaces the tiny caches and flushes that the seed chose. To be called before the world runs.
@@ -508,7 +529,7 @@ public final class Cluster {
                 new NodeRecord(id, id.toString(), zone, NodeRecord.State.ACTIVE, versions);
         DirectoryGuard guard =
                 switches.trustNewDisks() ? null : admit(machine, founding, self, directory);
-        RaftStore raft = new RaftStore(env, config);
+        RaftStore raft = new RaftStore(env, raftLimits.apply(config));
         TsoNode tso =
                 guard == null
                         ? new TsoNode(env, raft, firstVoters, directory)

@@ -37,9 +37,19 @@ final class Attempt {
         INTERACTIVE
     }
 
+    /// What a fault wants of a transaction.
+    enum Role {
+        ANY,
+        /// It writes hot rows and commits, without waiting for any pending commit.
+        PREDECESSOR,
+        /// It shows its client what it finds in a hot row.
+        SUCCESSOR
+    }
+
     /// Unique in a run, and positive. The transaction writes it into its rows.
     final int id;
 
+    final Role role;
     final long beganNanos;
     final List<Step> steps = new ArrayList<>();
     Level level = Level.READ_COMMITTED;
@@ -57,8 +67,9 @@ final class Attempt {
     private final String gateway;
     private final StringBuilder transcript = new StringBuilder();
 
-    Attempt(int id, long beganNanos, String gateway) {
+    Attempt(int id, Role role, long beganNanos, String gateway) {
         this.id = id;
+        this.role = role;
         this.beganNanos = beganNanos;
         this.gateway = gateway;
     }

@@ -101,6 +101,11 @@ final class HotBank implements HotWorkload {
 
     @Override
     public void plan(Attempt attempt) {
+        if (attempt.role == Attempt.Role.PREDECESSOR) {
+            attempt.form = Form.IMPLICIT;
+            transfer(attempt);
+            return;
+        }
         attempt.level = Level.draw(random);
         int first = attempt.level == Level.READ_COMMITTED ? 0 : 1;
         attempt.form = Form.values()[first + random.nextInt(Form.values().length - first)];

@@ -37,6 +37,10 @@ final class HotClient {
     private final HotFaults faults;
     private final boolean locksInOrder;
     private final Runnable pause;
+
+    /// The notices of the request under way.
+    private final List<String> received = new ArrayList<>();
+
     private boolean wasCancelled;
 
     /// @param pause runs between the statements of an interactive transaction
@@ -53,6 +57,7 @@ final class HotClient {
         this.faults = faults;
         this.locksInOrder = locksInOrder;
         this.pause = pause;
+        sql.sendNoticesTo(received::add);
     }
 
     static List<List<String>> texts(List<@Nullable Object[]> rows) {
@@ -89,6 +94,7 @@ final class HotClient {
         if (!settings.isEmpty()) {
             insist("RESET ALL");
         }
+        pause.run();
     }
 
     private static List<Step> block(Step begin, List<Step> steps) {
@@ -158,7 +164,8 @@ final class HotClient {
             error = failed;
         }
         long toldNanos = world.nowNanos();
-        List<String> notices = sql.takeNotices();
+        List<String> notices = List.copyOf(received);
+        received.clear();
         attempt.note(toldNanos, "  " + tags + " " + rows + " " + notices);
         // The commit of an implicit transaction may fail after its last statement.
         Step failing = tags.size() < steps.size() ? steps.get(tags.size()) : COMMIT;
@@ -201,6 +208,6 @@ final class HotClient {
     /// Runs a statement that changes only the session, again if a fault or a cancel fails it.
     private void insist(String statement) {
         Statements.patiently(env, () -> sql.execute(statement));
-        sql.takeNotices();
+        received.clear();
     }
 }

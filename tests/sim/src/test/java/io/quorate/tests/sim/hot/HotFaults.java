@@ -17,6 +17,7 @@ import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.hot.Attempt.Role;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Aims faults at the regions that have entries under way.
@@ -54,7 +57,13 @@ final class HotFaults {
         ISOLATION,
         PAUSE,
         BAD_NETWORK,
-        FULL_DISK
+        FULL_DISK,
+        /// The safe point passes the running transactions.
+        EXPIRY;
+
+        boolean losesSlots() {
+            return this == FULL_DISK || this == EXPIRY;
+        }
     }
 
     /// What the faults need of the clients.
@@ -63,10 +72,16 @@ final class HotFaults {
         /// time is cheap and transactions are not.
         void allow(int transactions);
 
+        /// Lets the clients begin no more transactions.
+        void rest();
+
+        /// Starts one transaction in a session of its own.
+        void startOne(NodeId gateway, Role role);
+
         /// The number of transactions that have committed so far.
         int commits();
 
-        /// Whether a replication slot is in use. A full disk would invalidate it.
+        /// Whether a replication slot is in use.
         boolean readFeed();
 
         /// Cancels the statement of a random client.
@@ -75,6 +90,18 @@ final class HotFaults {
         /// Starts a statement in a session of its own.
         void administer(String statement);
     }
+
+    /// All outages, and more often those after which a successor outlives its predecessor.
+    static final List<Outage> ALL_OUTAGES =
+            Stream.concat(
+                            Stream.of(Outage.values()),
+                            Stream.of(
+                                    Outage.KILL,
+                                    Outage.KILL,
+                                    Outage.KILL,
+                                    Outage.ISOLATION,
+                                    Outage.ISOLATION))
+                    .toList();
 
     /// Enough to fill the rows' queues, and to keep them filled while a fault begins.
     private static final int TRANSACTIONS_PER_FAULT = 24;
@@ -101,7 +128,7 @@ final class HotFaults {
     private int hits;
 
     /// The leading replica of a region.
-    private record Leader(NodeId node, RaftGroup group) {
+    private record Leader(NodeId node, RaftGroup group, KeyRange range) {
         boolean hasEntriesUnderWay() {
             GroupStatus status = group.status();
             return status.lastIndex() > status.commitIndex();
@@ -117,6 +144,9 @@ final class HotFaults {
         long syncNanos = random.between(1_000_000, 8_000_000);
         diskSpeed = new DiskSpeed(syncNanos / 2, syncNanos, DiskSpeed.FAST.yieldProbability());
         lostNoticeShare = random.chance(0.3) ? 0.2 : 0;
+        if (random.chance(0.2)) {
+            cluster.limitUncommittedBytes(random.between(300, 3_000));
+        }
         cluster.mergeBy(_ -> (_, _, _) -> mayMerge());
         world.network().filterMessages(this::pass);
         Cluster.NODES.forEach(node -> world.machine(node).disk().limitBytes(DISK_BYTES));
@@ -143,7 +173,9 @@ final class HotFaults {
         NodeId home = together ? leadingNode() : null;
         for (Leader leader : leaders()) {
             NodeId target = home == null ? oneOf(Cluster.NODES) : home;
-            leader.group().transferLeadership(target);
+            if (!target.equals(leader.node())) {
+                leader.group().transferLeadership(target);
+            }
         }
         runMillis(50, 50);
     }
@@ -157,51 +189,115 @@ final class HotFaults {
     }
 
     /// Causes an outage, in some rounds during a planned change. Only [#repair] ends all of it.
-    void causeOutage() {
+    void causeOutage(List<Outage> outages) {
         hadOutage = true;
         if (random.chance(0.3)) {
             change(oneOf(List.of(Planned.values())), aim());
             runMillis(0, 10);
         }
-        Leader victim = aim();
-        Outage outage = random.chance(0.3) ? Outage.ISOLATION : oneOf(List.of(Outage.values()));
-        if (outage == Outage.FULL_DISK && clients.readFeed()) {
-            outage = Outage.ISOLATION;
+        Outage outage = oneOf(outages);
+        if (clients.readFeed() && outage.losesSlots()) {
+            outage = oneOf(List.of(Outage.KILL, Outage.ISOLATION));
         }
-        if (outage != Outage.FULL_DISK && random.chance(0.85)) {
-            cutGroups(victim);
-            runMillis(2, 40);
-            if (random.chance(0.2)) {
-                change(Planned.CANCEL, victim);
-            }
-        }
-        note(outage + " of " + victim.node());
-        SimMachine machine = world.machine(victim.node());
         switch (outage) {
-            case KILL -> machine.kill();
-            case POWER_LOSS -> machine.losePower();
+            case KILL -> depose(outage, SimMachine::kill);
+            case POWER_LOSS -> depose(outage, SimMachine::losePower);
             case POWER_LOSS_EVERYWHERE ->
-                    Cluster.NODES.forEach(node -> world.machine(node).losePower());
+                    depose(
+                            outage,
+                            _ -> Cluster.NODES.forEach(node -> world.machine(node).losePower()));
             case ISOLATION ->
-                    world.network().partition(List.of(victim.node()), others(victim.node()));
-            case PAUSE -> machine.pause();
-            case BAD_NETWORK -> world.network().quality(LinkQuality.BAD);
-            case FULL_DISK -> {
-                fill(victim.node());
-                others(victim.node()).stream().filter(_ -> random.chance(0.4)).forEach(this::fill);
-            }
-        }
-        if (outage == Outage.FULL_DISK || outage == Outage.BAD_NETWORK) {
-            // The nodes notice these only after a while.
-            for (int left = 4; left > 0; left--) {
-                clients.allow(TRANSACTIONS_PER_FAULT / 2);
-                runMillis(50, 100);
-            }
-        } else if (outage == Outage.ISOLATION || outage == Outage.PAUSE || random.chance(0.3)) {
-            awaitElection(victim);
+                    depose(
+                            outage,
+                            machine ->
+                                    world.network()
+                                            .partition(
+                                                    List.of(machine.node()),
+                                                    others(machine.node())));
+            case PAUSE -> depose(outage, SimMachine::pause);
+            case BAD_NETWORK -> degrade(outage, _ -> world.network().quality(LinkQuality.BAD));
+            case FULL_DISK -> degrade(outage, this::fillDisks);
+            case EXPIRY -> expire();
         }
         clients.allow(TRANSACTIONS_PER_FAULT / 2);
         runMillis(10, 400);
+    }
+
+    /// Strikes a leader, mostly after it has lost some entries or replies.
+    private void depose(Outage outage, Consumer<SimMachine> strike) {
+        Leader victim = random.chance(0.4) ? stageLoss() : disturbCrowd();
+        note(outage + " of " + victim.node());
+        strike.accept(world.machine(victim.node()));
+        if (random.chance(0.3)) {
+            change(Planned.CANCEL, victim);
+        }
+        if (world.machine(victim.node()).up() || random.chance(0.5)) {
+            awaitElection(victim);
+        }
+    }
+
+    /// Makes a busy leader lose entries or replies, and returns that leader.
+    private Leader disturbCrowd() {
+        Leader victim = aim();
+        if (random.chance(0.35)) {
+            NodeId gateway = oneOf(others(victim.node()));
+            note("cut from " + victim.node() + " to " + gateway);
+            world.network().cut(victim.node(), gateway);
+        } else if (random.chance(0.9)) {
+            cutGroups(victim);
+        }
+        runMillis(2, 40);
+        return victim;
+    }
+
+    /// Cuts groups of an idle leader off, and then lines up commits and their successors there. In
+    /// a crowd, some holder soon waits for a lost commit, and keeps all others from the row.
+    private Leader stageLoss() {
+        clients.rest();
+        runMillis(200, 200);
+        Leader victim = awaitEntries();
+        cutGroups(victim);
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            clients.startOne(
+                    random.chance(0.65) ? victim.node() : oneOf(others(victim.node())),
+                    Role.PREDECESSOR);
+            runMillis(1, 5);
+        }
+        for (int left = random.nextInt(4); left > 0; left--) {
+            clients.startOne(oneOf(others(victim.node())), Role.SUCCESSOR);
+        }
+        runMillis(15, 40);
+        return victim;
+    }
+
+    /// Keeps the clients working under a fault that the nodes notice only after a while.
+    private void degrade(Outage outage, Consumer<NodeId> fault) {
+        NodeId victim = aim().node();
+        note(outage + " of " + victim);
+        fault.accept(victim);
+        for (int left = 4; left > 0; left--) {
+            clients.allow(TRANSACTIONS_PER_FAULT / 2);
+            runMillis(50, 100);
+        }
+    }
+
+    private void expire() {
+        SafePoints safePoints = new SafePoints(cluster);
+        // A survey reports only regions without other locks, so it meets a single transaction.
+        for (int left = 3; left > 0; left--) {
+            clients.rest();
+            runMillis(600, 600);
+            clients.allow(1);
+            NodeId node = awaitEntries().node();
+            note("survey of " + node);
+            safePoints.survey(node);
+        }
+        runMillis(50, 50);
+        for (int left = 3; left > 0; left--) {
+            Leader victim = aim();
+            note("safe point in " + victim.group().id());
+            safePoints.log(victim.node(), victim.range());
+        }
     }
 
     /// Ends all faults, and starts the nodes that are down.
@@ -243,9 +339,9 @@ final class HotFaults {
                         .forEach(leader -> leader.group().transferLeadership(target));
             }
             case CANCEL -> {
-                for (int left = 6; left > 0; left--) {
+                for (int left = 12; left > 0; left--) {
                     clients.cancelOne();
-                    runMillis(0, 3);
+                    runMillis(0, 1);
                 }
             }
             case SLOW_DISK ->
@@ -277,6 +373,10 @@ final class HotFaults {
         clients.allow(TRANSACTIONS_PER_FAULT);
         int commits = clients.commits() + 1 + random.nextInt(6);
         world.runUntil(() -> clients.commits() >= commits, Duration.ofSeconds(5));
+        return awaitEntries();
+    }
+
+    private Leader awaitEntries() {
         while (leaders().isEmpty()) {
             runMillis(50, 50);
         }
@@ -290,7 +390,7 @@ final class HotFaults {
 
     private void cutGroups(Leader victim) {
         cutNode = victim.node();
-        double share = oneOf(List.of(0.0, 0.5, 1.0));
+        double share = oneOf(List.of(0.0, 0.5, 0.5, 1.0, 1.0));
         leaders().stream()
                 .filter(_ -> random.chance(share))
                 .forEach(leader -> cutGroups.add(leader.group().id()));
@@ -323,11 +423,16 @@ final class HotFaults {
             for (RegionLocation location : cluster.regionsOf(node.id()).locate(KeyRange.ALL)) {
                 RaftGroup group = node.raft().group(location.region().id().group());
                 if (group != null && group.status().leading()) {
-                    leaders.add(new Leader(node.id(), group));
+                    leaders.add(new Leader(node.id(), group, location.region().range()));
                 }
             }
         }
         return leaders;
+    }
+
+    private void fillDisks(NodeId victim) {
+        fill(victim);
+        others(victim).stream().filter(_ -> random.chance(0.4)).forEach(this::fill);
     }
 
     private void fill(NodeId node) {

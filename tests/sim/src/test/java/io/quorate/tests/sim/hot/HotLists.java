@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
 /// A *probe* is a statement whose outcome depends on whether a list has the value of the last
 /// append that was sent for it. That append is ahead in the row's queue, and so is likely pending.
 final class HotLists implements HotWorkload {
+    private static final String APPEND = "UPDATE hot SET items = items || ' %2$d' WHERE ";
     private static final String DIVISION_BY_ZERO = "22012";
     private static final String INVALID_TEXT = "22P02";
 
@@ -38,9 +39,33 @@ final class HotLists implements HotWorkload {
     /// The share of transactions that only append by key, and so keep the queue moving.
     private final double plainShare;
 
+    /// Only the first probe behind a lost commit tests anything, so each run prefers one kind.
+    private final Probe favorite;
+
+    /// The ways in which a probe tells its client of a value.
+    enum Probe {
+        LOCKING_QUERY,
+        RETURNING,
+        FUNCTION,
+        NOTICE,
+        ERROR,
+        ONE_ROW_TAG,
+        NO_ROW_TAG,
+        COMMIT;
+
+        static Probe draw(SimRandom random) {
+            return values()[random.nextInt(values().length)];
+        }
+    }
+
     HotLists(SimRandom random) {
+        this(random, Probe.draw(random));
+    }
+
+    HotLists(SimRandom random, Probe favorite) {
         this.random = random;
-        plainShare = 0.2 + 0.5 * random.nextDouble();
+        this.favorite = favorite;
+        plainShare = 0.4 + 0.5 * random.nextDouble();
     }
 
     @Override
@@ -82,10 +107,22 @@ final class HotLists implements HotWorkload {
     @Override
     public void plan(Attempt attempt) {
         Plan plan = new Plan(attempt);
-        if (random.chance(0.2)) {
-            plan.query();
-        } else {
-            plan.change(random.chance(plainShare));
+        switch (attempt.role) {
+            case PREDECESSOR -> plan.onlyAppend();
+            case SUCCESSOR -> {
+                if (random.chance(0.7)) {
+                    plan.onlyProbe();
+                } else {
+                    plan.change(random.chance(0.5));
+                }
+            }
+            case ANY -> {
+                if (random.chance(0.2)) {
+                    plan.query();
+                } else {
+                    plan.change(random.chance(plainShare));
+                }
+            }
         }
     }
 
@@ -134,6 +171,23 @@ final class HotLists implements HotWorkload {
             }
         }
 
+        void onlyAppend() {
+            attempt.form = Form.IMPLICIT;
+            List<Integer> keys = new ArrayList<>(List.of(FIRST, MIDDLE, LAST));
+            keys.remove(random.nextInt(keys.size()));
+            keys.forEach(key -> append(key, APPEND + "id = %1$d"));
+            if (random.chance(0.4)) {
+                // A statement with a condition meets a pending commit only if it has queued before.
+                attempt.steps.add(Step.of("SELECT pg_sleep(0.008)"));
+            }
+        }
+
+        /// Probes a list in a transaction block that mostly commits nothing.
+        void onlyProbe() {
+            locks = true;
+            probe(anyKey());
+        }
+
         void change(boolean isPlain) {
             locks = true;
             attempt.level = isPlain ? Level.READ_COMMITTED : Level.draw(random);
@@ -145,7 +199,7 @@ final class HotLists implements HotWorkload {
                             List.of(anyKey(), anyKey(), anyKey())
                                     .subList(0, 1 + random.nextInt(3)))) {
                 if (isPlain) {
-                    append(key, "UPDATE hot SET items = items || ' %2$d' WHERE id = %1$d");
+                    append(key, APPEND + "id = %1$d");
                 } else if (random.chance(0.5)) {
                     appendSomehow(key);
                 } else {
@@ -161,12 +215,11 @@ final class HotLists implements HotWorkload {
         }
 
         private void appendSomehow(long key) {
-            String update = "UPDATE hot SET items = items || ' %2$d' WHERE ";
             switch (random.nextInt(attempt.form == Form.INTERACTIVE ? 8 : 7)) {
-                case 0 -> append(key, update + "id = %1$d RETURNING id, items");
-                case 1 -> append(key, update + "code = -%1$d");
-                case 2 -> append(key, update + "id = %1$d AND items <> ''");
-                case 3 -> append(key, update + "id BETWEEN %1$d AND %1$d + 1");
+                case 0 -> append(key, APPEND + "id = %1$d RETURNING id, items");
+                case 1 -> append(key, APPEND + "code = -%1$d");
+                case 2 -> append(key, APPEND + "id = %1$d AND items <> ''");
+                case 3 -> append(key, APPEND + "id BETWEEN %1$d AND %1$d + 1");
                 case 4 ->
                         append(
                                 key,
@@ -224,19 +277,22 @@ final class HotLists implements HotWorkload {
         private void probe(long key) {
             String where = " WHERE id = " + key;
             Step step =
-                    switch (random.nextInt(8)) {
-                        case 0 -> read("SELECT id, items FROM hot" + where + " FOR UPDATE");
-                        case 1 ->
+                    switch (random.chance(0.75) ? favorite : Probe.draw(random)) {
+                        case LOCKING_QUERY ->
+                                read("SELECT id, items FROM hot" + where + " FOR UPDATE");
+                        case RETURNING ->
                                 read("UPDATE hot SET scratch = 0" + where + " RETURNING id, items");
-                        case 2 -> read("SELECT " + key + ", peek(" + key + ", false)");
-                        case 3 -> leak(key, "DO $$ BEGIN PERFORM peek(" + key + ", true); END $$");
-                        case 4 ->
+                        case FUNCTION -> read("SELECT " + key + ", peek(" + key + ", false)");
+                        case NOTICE ->
+                                leak(key, "DO $$ BEGIN PERFORM peek(" + key + ", true); END $$");
+                        case ERROR ->
                                 leak(
                                         key,
                                         "UPDATE hot SET scratch = (id || '=' || items)::int"
                                                 + where);
-                        case 5 -> probeByTag(key, random.chance(0.5));
-                        default -> probeByCommit(key);
+                        case ONE_ROW_TAG -> probeByTag(key, true);
+                        case NO_ROW_TAG -> probeByTag(key, false);
+                        case COMMIT -> probeByCommit(key);
                     };
             boolean isUndone = attempt.form != Form.IMPLICIT && random.chance(0.6);
             attempt.steps.add(isUndone ? step.in(Step.Savepoint.UNDONE) : step);

@@ -14,6 +14,9 @@ final class HotPaths {
     static final List<String> METRICS =
             List.of(
                     "quorate_region_queued_commits_total",
+                    "quorate_region_commands_on_tail_total",
+                    "quorate_region_pending_grants_total",
+                    "quorate_sql_settle_waits_total",
                     "quorate_region_splits_total",
                     "quorate_region_merges_total",
                     "quorate_region_swept_versions_total");

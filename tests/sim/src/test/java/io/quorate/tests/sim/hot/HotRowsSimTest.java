@@ -34,7 +34,13 @@ class HotRowsSimTest {
     private static void run(Function<SimRandom, HotWorkload> workloads) {
         HotPaths paths = new HotPaths();
         new SeedRunner(16, 1_000)
-                .run(seed -> paths.add(HotRun.run(seed, workloads, Cluster.Switches.NONE)));
+                .run(seed ->
+                        paths.add(
+                                HotRun.run(
+                                        seed,
+                                        workloads,
+                                        Cluster.Switches.NONE,
+                                        HotFaults.ALL_OUTAGES)));
         paths.judge();
     }
 }

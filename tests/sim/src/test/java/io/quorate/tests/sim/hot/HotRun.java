@@ -19,6 +19,7 @@ import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.SlowReads;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.Statements;
+import io.quorate.tests.sim.hot.Attempt.Role;
 import io.quorate.txn.api.GarbageConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,10 @@ final class HotRun implements HotFaults.Clients {
     private static final int OUTAGE_ROUNDS = 3;
 
     private static final Duration ROUND_MAX = Duration.ofMinutes(2);
+
+    /// A little longer than a region logs its row locks after a split, merge or hand-over.
+    private static final Duration LOCKS_ARE_LOGGED = Duration.ofMillis(3_100);
+
     private static final Duration POLL = Duration.ofMillis(20);
 
     /// Every region counts as idle, so that regions merge as soon as [HotFaults] allows it.
@@ -66,13 +71,17 @@ final class HotRun implements HotFaults.Clients {
 
     /// Runs one seed, and throws an AssertionError with the first finding.
     ///
+    /// @param outages those to draw from
     /// @return how often some things happened, by their names in [HotPaths]
     static Map<String, Long> run(
-            long seed, Function<SimRandom, HotWorkload> workloads, Cluster.Switches switches) {
+            long seed,
+            Function<SimRandom, HotWorkload> workloads,
+            Cluster.Switches switches,
+            List<HotFaults.Outage> outages) {
         try (SimWorld world = new SimWorld(seed)) {
             HotRun run = new HotRun(world, workloads.apply(world.random("workload")), switches);
             try {
-                return run.run();
+                return run.run(outages);
             } catch (AssertionError failure) {
                 // The world appends the stacks of all threads.
                 String finding = String.valueOf(failure.getMessage()).split("\nseed ", 2)[0];
@@ -90,14 +99,14 @@ final class HotRun implements HotFaults.Clients {
             world.decline(Shortcut.INLINE_VALUES);
         }
         feed = random.chance(0.25) ? new HotFeed() : null;
-        engines = new Engines(new GarbageConfig(100, random.between(100_000_000, 500_000_000)));
+        engines = new Engines(new GarbageConfig(100, random.between(200_000_000, 1_500_000_000)));
         cluster = new Cluster(world, switches, EAGER_MERGES, engines::start);
         cluster.collectNoGarbage();
         SlowReads.bySeed(world, cluster);
         faults = new HotFaults(world, cluster, workload.tables(), this);
     }
 
-    private Map<String, Long> run() {
+    private Map<String, Long> run(List<HotFaults.Outage> outages) {
         await("the nodes open", cluster::isOpen);
         List<String> setup = new ArrayList<>(workload.schema());
         setup.addAll(feed == null ? List.of() : HotFeed.SCHEMA);
@@ -105,7 +114,7 @@ final class HotRun implements HotFaults.Clients {
         faults.repair();
         for (int round = 0; round < PLANNED_ROUNDS + OUTAGE_ROUNDS; round++) {
             arrange(round);
-            round(round < PLANNED_ROUNDS ? faults::change : faults::causeOutage);
+            round(round < PLANNED_ROUNDS ? faults::change : () -> faults.causeOutage(outages));
         }
         workload.judge(this::query);
         if (feed != null) {
@@ -125,7 +134,10 @@ final class HotRun implements HotFaults.Clients {
         if (world.seed() / 4 % 4 != 3 && (round == 0 || random.chance(0.7))) {
             query("ALTER TABLE hot SPLIT AT (" + HotWorkload.MIDDLE + ")");
         }
-        faults.placeLeaders(random.chance(0.8));
+        faults.placeLeaders(random.chance(0.85));
+        if (random.chance(0.75)) {
+            world.runFor(LOCKS_ARE_LOGGED);
+        }
     }
 
     private void round(Runnable fault) {
@@ -133,7 +145,7 @@ final class HotRun implements HotFaults.Clients {
         working.clear();
         isRoundOver = false;
         NodeId leading = faults.leadingNode();
-        double shareOnLeader = List.of(0.0, 0.5, 0.5, 1.0).get(random.nextInt(4));
+        double shareOnLeader = List.of(0.0, 0.5, 0.5, 0.8, 1.0).get(random.nextInt(5));
         for (int left = 6 + random.nextInt(7); left > 0; left--) {
             start(random.chance(shareOnLeader) ? leading : anyNode(), this::work);
         }
@@ -150,21 +162,29 @@ final class HotRun implements HotFaults.Clients {
     }
 
     private void work(Env env, SqlConversation sql) {
+        HotClient client = connect(env, sql);
+        while (mayBegin()) {
+            transact(client, Role.ANY);
+        }
+    }
+
+    private HotClient connect(Env env, SqlConversation sql) {
         long pauseNanosMax = random.chance(0.7) ? 200_000 : 3_000_000;
         Runnable pause = () -> env.tasks().sleepNanos(random.between(1, pauseNanosMax));
-        HotClient client = new HotClient(world, env, sql, faults, workload.locksInOrder(), pause);
-        clients.add(client);
-        while (mayBegin()) {
-            Attempt attempt = new Attempt(++attempts, world.nowNanos(), env.node().toString());
-            if (feed != null && random.chance(0.04)) {
-                feed.plan(attempt);
-            } else {
-                workload.plan(attempt);
-            }
-            client.run(attempt);
-            commits += attempt.outcome == Outcome.COMMITTED ? 1 : 0;
-            pause.run();
+        clients.add(new HotClient(world, env, sql, faults, workload.locksInOrder(), pause));
+        return clients.getLast();
+    }
+
+    private void transact(HotClient client, Role role) {
+        Attempt attempt =
+                new Attempt(++attempts, role, world.nowNanos(), client.env.node().toString());
+        if (feed != null && role == Role.ANY && random.chance(0.04)) {
+            feed.plan(attempt);
+        } else {
+            workload.plan(attempt);
         }
+        client.run(attempt);
+        commits += attempt.outcome == Outcome.COMMITTED ? 1 : 0;
     }
 
     /// Waits until a client may begin a transaction. Returns false if the round has no more.
@@ -185,6 +205,16 @@ final class HotRun implements HotFaults.Clients {
         Promise<Boolean> awaited = allowed;
         allowed = new Promise<>();
         awaited.complete(true);
+    }
+
+    @Override
+    public void rest() {
+        attemptsLeft = 0;
+    }
+
+    @Override
+    public void startOne(NodeId gateway, Role role) {
+        start(gateway, (env, sql) -> transact(connect(env, sql), role));
     }
 
     @Override
