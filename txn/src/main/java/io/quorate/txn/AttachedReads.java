@@ -47,12 +47,15 @@ record AttachedReads(TransactionParts parts, StatementView view) {
         }
         if (!missing.isEmpty()) {
             Timestamp now = parts.services().oracle().next();
+            // An own write keeps the attached keys of the version that an earlier statement read.
+            // Without a row lock, another transaction may have deleted them since.
+            Timestamp start = parts.lifetime().startedAt();
+            Timestamp since =
+                    start == null
+                            ? view.earliestTimestamp()
+                            : Timestamp.min(start, view.earliestTimestamp());
             for (ByteSlice key : missing) {
-                export(
-                        new KeyRange(key, key.successor()),
-                        view.earliestTimestamp(),
-                        now,
-                        found::put);
+                export(new KeyRange(key, key.successor()), since, now, found::put);
             }
         }
         List<@Nullable ByteSlice> values = new ArrayList<>(keys.size());
