@@ -2,6 +2,7 @@ package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.Priority;
@@ -80,6 +81,8 @@ final class WritePipeline {
 
     /// Longer than it takes to cut a region, or to change its leader.
     private static final long SHUT_NANOS = 3_000_000_000L;
+
+    private static final long BUSY_PAUSE_NANOS = 1_000_000L;
 
     private static final RegionError NOT_SYNCED =
             new RegionError.ServerBusy("the new leader has no timestamp yet");
@@ -262,6 +265,13 @@ final class WritePipeline {
             List<ByteSlice> keys =
                     LockPage.of(rest, LOCKS_PER_ENTRY).locks().stream().map(LockInfo::key).toList();
             RegionReply reply = run(header, new StoreLocksCommand(keys), deadline);
+            if (reply instanceof RegionError.ServerBusy
+                    && deadline.leftNanos() > BUSY_PAUSE_NANOS
+                    && !Cancellation.isWanted()) {
+                // The log's backlog shrinks with the next round.
+                Cancellation.sleep(context.env(), BUSY_PAUSE_NANOS);
+                continue;
+            }
             if (reply instanceof RegionError error) {
                 log.info(
                         "locks may be lost region={} keys={} why={}",
