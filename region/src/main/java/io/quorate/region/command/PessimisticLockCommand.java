@@ -76,11 +76,7 @@ public final class PessimisticLockCommand implements WriteCommand {
             case null ->
                     request.keys().stream()
                             .allMatch(key ->
-                                    (acceptsPending
-                                                    && mayBuildOn(
-                                                            reader,
-                                                            key,
-                                                            reader.pendingVersions(key)))
+                                    mayBuildOn(reader, key, ((Locked) reply).forUpdate())
                                             || pendingConflict(reader, key) == null);
             // The sender only asks again, for the newest version or with a wait.
             case KeyError.Locked _, KeyError.WriteConflict _ -> acceptsPending;
@@ -136,7 +132,7 @@ public final class PessimisticLockCommand implements WriteCommand {
             } else if (lock == null || isRaised(lock, forUpdate)) {
                 writes.changeLock(locks, lockFor(lock, forUpdate));
             }
-            Dependency dependency = acceptsPending ? dependencyOn(reader, key) : null;
+            Dependency dependency = dependencyOn(reader, key, forUpdate);
             if (dependency != null) {
                 dependencies.add(dependency);
             }
@@ -192,10 +188,9 @@ public final class PessimisticLockCommand implements WriteCommand {
     }
 
     /// Returns the key's newest pending update; null if there is none, or the reply waits for it.
-    private static @Nullable Dependency dependencyOn(MvccReader reader, ByteSlice key) {
-        List<Version> pending = reader.pendingVersions(key);
-        Version update = newestPut(pending);
-        return update != null && mayBuildOn(reader, key, pending)
+    private @Nullable Dependency dependencyOn(MvccReader reader, ByteSlice key, Timestamp floor) {
+        Version update = acceptsPending ? newestPut(reader.pendingVersions(key)) : null;
+        return update != null && mayBuildOn(reader, key, floor)
                 ? new Dependency(
                         key, update.record().start(), update.at(), reader.isQueued(key, update))
                 : null;
@@ -209,17 +204,24 @@ public final class PessimisticLockCommand implements WriteCommand {
     /// | A rollback | If it is lost, its transaction may still commit below the lock's floor |
     /// | The second phase of an update | It may refer to attached keys that its loss takes away |
     /// | A mere lock at the end of a queue | Its timestamp becomes the floor, but no dependency. If another region loses it, a third writer may commit at that floor |
-    private static boolean mayBuildOn(MvccReader reader, ByteSlice key, List<Version> pending) {
+    /// | A queue that ends below a floor which another key has raised | If the row lock is dropped, a third writer may commit between the two |
+    private boolean mayBuildOn(MvccReader reader, ByteSlice key, Timestamp floor) {
+        if (!acceptsPending) {
+            return false;
+        }
+        List<Version> pending = reader.pendingVersions(key);
         for (Version version : pending) {
             if (version.isRollback() || version.record().kind() == WriteRecord.Kind.DELETE) {
                 return false;
             }
         }
         Version update = newestPut(pending);
-        if (!pending.isEmpty()
-                && reader.isQueued(key, pending.getLast())
-                && !pending.getLast().equals(update)) {
-            return false;
+        if (!pending.isEmpty() && reader.isQueued(key, pending.getLast())) {
+            Version last = pending.getLast();
+            if (!last.equals(update)
+                    || floor.isAfter(Timestamp.max(last.at(), earlyAnswerAsOf()))) {
+                return false;
+            }
         }
         return update == null
                 || ((reader.isQueued(key, update)

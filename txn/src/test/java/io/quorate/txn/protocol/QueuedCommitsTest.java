@@ -13,7 +13,10 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.Dependency;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.RegionCall;
+import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
@@ -307,6 +310,51 @@ class QueuedCommitsTest {
 
             assertThat(List.of(Counters.commit(second), outcome.await()))
                     .containsExactlyInAnyOrder(Counters.COMMITTED, "40001");
+        });
+    }
+
+    /// The other key raises the floor beyond the pending commit. If the row lock were dropped, a third
+    /// writer could commit between the two unnoticed.
+    @Test
+    void aGrantWaitsForTheQueueIfAnotherKeyRaisesItsFloor() {
+        ByteSlice other = key(0, "other");
+        play(cluster -> {
+            cluster.put(1, "other", "0");
+            Timestamp start = cluster.stores.oracle().next();
+            appendBoth(cluster, new Cancellation());
+            Transaction later = Counters.begin(cluster);
+            Counters.increment(later, other);
+            cluster.read("unrelated");
+            cluster.start(() -> Counters.commit(later));
+            cluster.sleep(2);
+
+            SendResult result =
+                    cluster.router.call(
+                            other,
+                            10_000 * MILLI,
+                            header ->
+                                    RegionCall.lock(
+                                            new RegionRequest.PessimisticLock(
+                                                    header,
+                                                    List.of(other, LEFT),
+                                                    other,
+                                                    start,
+                                                    start,
+                                                    30_000,
+                                                    0,
+                                                    false,
+                                                    true,
+                                                    true,
+                                                    RowLock.NO_KEY_UPDATE,
+                                                    null),
+                                            false,
+                                            false,
+                                            true));
+
+            RegionReply.Locked locked =
+                    (RegionReply.Locked) ((SendResult.Answered) result).answer();
+            assertThat(locked.values()).map(Counters::valueOf).containsExactly(1, 1);
+            assertThat(locked.dependencies()).map(Dependency::key).containsExactly(other);
         });
     }
 
