@@ -40,8 +40,10 @@ final class Attempt {
     /// What a fault wants of a transaction.
     enum Role {
         ANY,
-        /// It writes hot rows and commits, without waiting for any pending commit.
-        PREDECESSOR,
+        /// It writes both hot rows and commits, without waiting for any pending commit.
+        FIRST_WRITER,
+        /// It commits likewise, but mostly writes only one of the hot rows.
+        LATER_WRITER,
         /// It shows its client what it finds in a hot row.
         SUCCESSOR
     }
@@ -55,6 +57,7 @@ final class Attempt {
     Level level = Level.READ_COMMITTED;
     Form form = Form.INTERACTIVE;
     boolean readsFollowers;
+    boolean forwards = true;
 
     /// Makes an interactive transaction skip its remaining steps and end with ROLLBACK.
     boolean givesUp;

@@ -101,7 +101,8 @@ final class HotBank implements HotWorkload {
 
     @Override
     public void plan(Attempt attempt) {
-        if (attempt.role == Attempt.Role.PREDECESSOR) {
+        if (attempt.role == Attempt.Role.FIRST_WRITER
+                || attempt.role == Attempt.Role.LATER_WRITER) {
             attempt.form = Form.IMPLICIT;
             transfer(attempt);
             return;

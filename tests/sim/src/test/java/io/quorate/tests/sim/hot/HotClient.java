@@ -79,6 +79,9 @@ final class HotClient {
         if (attempt.readsFollowers) {
             settings.add("read_consistency = follower");
         }
+        if (!attempt.forwards) {
+            settings.add("statement_forwarding = off");
+        }
         settings.forEach(setting -> insist("SET " + setting));
         Step begin = Step.of("BEGIN ISOLATION LEVEL " + attempt.level.sql);
         switch (attempt.form) {

@@ -6,6 +6,8 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionLocation;
@@ -52,6 +54,8 @@ final class HotFaults {
 
     enum Outage {
         KILL,
+        /// A kill after a few transactions have been lined up on an idle leader.
+        STAGED_KILL,
         POWER_LOSS,
         POWER_LOSS_EVERYWHERE,
         ISOLATION,
@@ -97,8 +101,8 @@ final class HotFaults {
                             Stream.of(Outage.values()),
                             Stream.of(
                                     Outage.KILL,
-                                    Outage.KILL,
-                                    Outage.KILL,
+                                    Outage.STAGED_KILL,
+                                    Outage.STAGED_KILL,
                                     Outage.ISOLATION,
                                     Outage.ISOLATION))
                     .toList();
@@ -121,6 +125,9 @@ final class HotFaults {
 
     /// The groups whose messages from [#cutNode] are lost.
     private final Set<GroupId> cutGroups = new TreeSet<>();
+
+    /// The groups of which the next to send entries from [#cutNode] is cut off.
+    private List<GroupId> cuttable = List.of();
 
     private NodeId cutNode = Cluster.NODES.getFirst();
     private boolean allowsMerges;
@@ -146,6 +153,9 @@ final class HotFaults {
         lostNoticeShare = random.chance(0.3) ? 0.2 : 0;
         if (random.chance(0.2)) {
             cluster.limitUncommittedBytes(random.between(300, 3_000));
+        }
+        if (random.chance(0.7)) {
+            world.network().resetConnectionsOfDeadProcesses();
         }
         cluster.mergeBy(_ -> (_, _, _) -> mayMerge());
         world.network().filterMessages(this::pass);
@@ -200,7 +210,7 @@ final class HotFaults {
             outage = oneOf(List.of(Outage.KILL, Outage.ISOLATION));
         }
         switch (outage) {
-            case KILL -> depose(outage, SimMachine::kill);
+            case KILL, STAGED_KILL -> depose(outage, SimMachine::kill);
             case POWER_LOSS -> depose(outage, SimMachine::losePower);
             case POWER_LOSS_EVERYWHERE ->
                     depose(
@@ -225,14 +235,19 @@ final class HotFaults {
 
     /// Strikes a leader, mostly after it has lost some entries or replies.
     private void depose(Outage outage, Consumer<SimMachine> strike) {
-        Leader victim = random.chance(0.4) ? stageLoss() : disturbCrowd();
+        boolean isStaged = outage == Outage.STAGED_KILL || random.chance(0.2);
+        Leader victim = isStaged ? stageLoss() : disturbCrowd();
         note(outage + " of " + victim.node());
         strike.accept(world.machine(victim.node()));
         if (random.chance(0.3)) {
             change(Planned.CANCEL, victim);
         }
-        if (world.machine(victim.node()).up() || random.chance(0.5)) {
+        if (isStaged || world.machine(victim.node()).up() || random.chance(0.5)) {
             awaitElection(victim);
+        }
+        if (isStaged && random.chance(0.7)) {
+            // The gateways send their commits again before anybody else resolves them.
+            runMillis(1_000, 1_000);
         }
     }
 
@@ -254,19 +269,35 @@ final class HotFaults {
     /// a crowd, some holder soon waits for a lost commit, and keeps all others from the row.
     private Leader stageLoss() {
         clients.rest();
-        runMillis(200, 200);
-        Leader victim = awaitEntries();
-        cutGroups(victim);
-        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+        // Until the leaders have logged their decisions.
+        runMillis(600, 600);
+        NodeId node = leadingNode();
+        Leader victim =
+                leaders().stream()
+                        .filter(leader -> leader.node().equals(node))
+                        .findFirst()
+                        .orElseGet(this::awaitEntries);
+        if (random.chance(0.6)) {
+            note("cut of the next group that appends on " + victim.node());
+            cutNode = victim.node();
+            cuttable = leaders().stream().map(leader -> leader.group().id()).toList();
+        } else {
+            cutGroups(victim);
+        }
+        clients.startOne(
+                random.chance(0.5) ? victim.node() : oneOf(others(victim.node())),
+                Role.FIRST_WRITER);
+        runMillis(1, 5);
+        for (int left = random.nextInt(3); left > 0; left--) {
             clients.startOne(
-                    random.chance(0.65) ? victim.node() : oneOf(others(victim.node())),
-                    Role.PREDECESSOR);
+                    random.chance(0.8) ? victim.node() : oneOf(others(victim.node())),
+                    Role.LATER_WRITER);
             runMillis(1, 5);
         }
         for (int left = random.nextInt(4); left > 0; left--) {
             clients.startOne(oneOf(others(victim.node())), Role.SUCCESSOR);
         }
-        runMillis(15, 40);
+        runMillis(25, 50);
         return victim;
     }
 
@@ -303,6 +334,7 @@ final class HotFaults {
     /// Ends all faults, and starts the nodes that are down.
     void repair() {
         note("repair");
+        cuttable = List.of();
         cutGroups.clear();
         allowsMerges = false;
         world.network().heal();
@@ -408,13 +440,33 @@ final class HotFaults {
     }
 
     private @Nullable Object pass(NodeId from, NodeId to, Object message) {
-        if (message instanceof RaftBatch batch && !cutGroups.isEmpty() && from.equals(cutNode)) {
+        if (message instanceof RaftBatch batch && from.equals(cutNode)) {
+            cutOneThatAppends(batch);
             return new RaftBatch(
                     batch.groups().stream()
                             .filter(messages -> !cutGroups.contains(messages.group()))
                             .toList());
         }
         return message instanceof CommitNotice && random.chance(lostNoticeShare) ? null : message;
+    }
+
+    private void cutOneThatAppends(RaftBatch batch) {
+        List<GroupId> appending =
+                batch.groups().stream()
+                        .filter(each ->
+                                cuttable.contains(each.group())
+                                        && each.messages().stream().anyMatch(HotFaults::hasEntries))
+                        .map(GroupMessages::group)
+                        .toList();
+        if (!appending.isEmpty()) {
+            cutGroups.add(oneOf(appending));
+            cuttable = List.of();
+            note("cut of " + cutGroups + " from " + cutNode);
+        }
+    }
+
+    private static boolean hasEntries(Message message) {
+        return message instanceof Message.Append append && !append.entries().isEmpty();
     }
 
     private List<Leader> leaders() {

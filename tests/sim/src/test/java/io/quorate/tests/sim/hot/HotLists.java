@@ -31,6 +31,13 @@ final class HotLists implements HotWorkload {
     private static final String DIVISION_BY_ZERO = "22012";
     private static final String INVALID_TEXT = "22P02";
 
+    private static final List<List<Integer>> LATER_KEYS =
+            List.of(
+                    List.of(FIRST),
+                    List.of(MIDDLE, LAST),
+                    List.of(MIDDLE, LAST),
+                    List.of(FIRST, LAST));
+
     private final SimRandom random;
     private final ListHistory history = new ListHistory();
     private final Map<Long, Long> lastSent = new TreeMap<>();
@@ -108,7 +115,8 @@ final class HotLists implements HotWorkload {
     public void plan(Attempt attempt) {
         Plan plan = new Plan(attempt);
         switch (attempt.role) {
-            case PREDECESSOR -> plan.onlyAppend();
+            case FIRST_WRITER -> plan.onlyAppend(List.of(FIRST, LAST));
+            case LATER_WRITER -> plan.onlyAppend(LATER_KEYS.get(random.nextInt(LATER_KEYS.size())));
             case SUCCESSOR -> {
                 if (random.chance(0.7)) {
                     plan.onlyProbe();
@@ -171,21 +179,19 @@ final class HotLists implements HotWorkload {
             }
         }
 
-        void onlyAppend() {
+        void onlyAppend(List<Integer> keys) {
             attempt.form = Form.IMPLICIT;
-            List<Integer> keys = new ArrayList<>(List.of(FIRST, MIDDLE, LAST));
-            keys.remove(random.nextInt(keys.size()));
             keys.forEach(key -> append(key, APPEND + "id = %1$d"));
-            if (random.chance(0.4)) {
+            if (attempt.role == Attempt.Role.FIRST_WRITER && random.chance(0.7)) {
                 // A statement with a condition meets a pending commit only if it has queued before.
-                attempt.steps.add(Step.of("SELECT pg_sleep(0.008)"));
+                attempt.steps.add(Step.of("SELECT pg_sleep(0.02)"));
             }
         }
 
         /// Probes a list in a transaction block that mostly commits nothing.
         void onlyProbe() {
             locks = true;
-            probe(anyKey());
+            probe(random.chance(0.5) ? FIRST : LAST);
         }
 
         void change(boolean isPlain) {
@@ -317,6 +323,10 @@ final class HotLists implements HotWorkload {
         }
 
         private Step probeByTag(long key, boolean matchesIfThere) {
+            if (random.chance(0.6)) {
+                // A change by key takes the pending version, on which the condition is then tested.
+                attempt.steps.add(Step.of("UPDATE hot SET scratch = 1 WHERE id = " + key));
+            }
             AtomicLong value = new AtomicLong();
             return Step.of(
                     () ->

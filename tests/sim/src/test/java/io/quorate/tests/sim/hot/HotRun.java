@@ -178,6 +178,8 @@ final class HotRun implements HotFaults.Clients {
     private void transact(HotClient client, Role role) {
         Attempt attempt =
                 new Attempt(++attempts, role, world.nowNanos(), client.env.node().toString());
+        // A forwarded statement runs again when its delegate dies, which hides what it saw there.
+        attempt.forwards = random.chance(role == Role.SUCCESSOR ? 0.3 : 0.9);
         if (feed != null && role == Role.ANY && random.chance(0.04)) {
             feed.plan(attempt);
         } else {
