@@ -75,13 +75,18 @@ public final class PessimisticLockCommand implements WriteCommand {
         return switch (reply.error()) {
             case null ->
                     request.keys().stream()
-                            .allMatch(key ->
-                                    mayBuildOn(reader, key, ((Locked) reply).forUpdate())
-                                            || pendingConflict(reader, key) == null);
+                            .allMatch(
+                                    key -> isSafeAhead(reader, key, ((Locked) reply).forUpdate()));
             // The sender only asks again, for the newest version or with a wait.
             case KeyError.Locked _, KeyError.WriteConflict _ -> acceptsPending;
             default -> false;
         };
+    }
+
+    private boolean isSafeAhead(MvccReader reader, ByteSlice key, Timestamp floor) {
+        List<Version> pending = reader.pendingVersions(key);
+        return (acceptsPending && mayBuildOn(reader, key, pending, floor))
+                || pendingConflict(reader, key, pending) == null;
     }
 
     @Override
@@ -138,7 +143,9 @@ public final class PessimisticLockCommand implements WriteCommand {
             }
             if (request.returnValues()) {
                 ByteSlice value =
-                        request.mode() == RowLock.KEY_SHARE && pendingConflict(reader, key) == null
+                        request.mode() == RowLock.KEY_SHARE
+                                        && pendingConflict(reader, key, reader.pendingVersions(key))
+                                                == null
                                 ? reader.durableValue(key)
                                 : reader.newestValue(key);
                 values.add(value);
@@ -189,8 +196,9 @@ public final class PessimisticLockCommand implements WriteCommand {
 
     /// Returns the key's newest pending update; null if there is none, or the reply waits for it.
     private @Nullable Dependency dependencyOn(MvccReader reader, ByteSlice key, Timestamp floor) {
-        Version update = acceptsPending ? newestPut(reader.pendingVersions(key)) : null;
-        return update != null && mayBuildOn(reader, key, floor)
+        List<Version> pending = acceptsPending ? reader.pendingVersions(key) : List.of();
+        Version update = newestPut(pending);
+        return update != null && mayBuildOn(reader, key, pending, floor)
                 ? new Dependency(
                         key, update.record().start(), update.at(), reader.isQueued(key, update))
                 : null;
@@ -205,11 +213,8 @@ public final class PessimisticLockCommand implements WriteCommand {
     /// | The second phase of an update | It may refer to attached keys that its loss takes away |
     /// | A mere lock at the end of a queue | Its timestamp becomes the floor, but no dependency. If another region loses it, a third writer may commit at that floor |
     /// | A queue that ends below a floor which another key has raised | If the row lock is dropped, a third writer may commit between the two |
-    private boolean mayBuildOn(MvccReader reader, ByteSlice key, Timestamp floor) {
-        if (!acceptsPending) {
-            return false;
-        }
-        List<Version> pending = reader.pendingVersions(key);
+    private boolean mayBuildOn(
+            MvccReader reader, ByteSlice key, List<Version> pending, Timestamp floor) {
         for (Version version : pending) {
             if (version.isRollback() || version.record().kind() == WriteRecord.Kind.DELETE) {
                 return false;
@@ -243,9 +248,10 @@ public final class PessimisticLockCommand implements WriteCommand {
 
     /// Returns the key's last pending version on which a grant depends; null if there is none.
     /// KEY SHARE passes the update of a row that also exists durably.
-    private @Nullable Version pendingConflict(MvccReader reader, ByteSlice key) {
+    private @Nullable Version pendingConflict(
+            MvccReader reader, ByteSlice key, List<Version> pending) {
         boolean hasPut = false;
-        for (Version version : reader.pendingVersions(key).reversed()) {
+        for (Version version : pending.reversed()) {
             WriteRecord record = version.record();
             boolean isPut = record.kind() == WriteRecord.Kind.PUT;
             if (record.mode().conflictsWith(request.mode())

@@ -20,11 +20,21 @@ import org.jspecify.annotations.Nullable;
 /// The writes that an [MvccReader] shows on top of its snapshot: those of the log's tail, and then
 /// the commits of decided locks. The snapshot may already have the first of them. For one thread.
 final class AssumedCommits {
-    /// By user key: the writes to all families, in order.
-    private final Map<ByteSlice, List<EngineBatch.Write>> writes = new HashMap<>();
+    /// The writes to one key, in order: as one list, and by the batches that they come from.
+    private record Writes(List<EngineBatch.Write> all, List<KeyWrites> batches) {
+        /// Unlike `List.of()`, the empty list of `Collections` allocates no iterator.
+        static final Writes NONE = new Writes(Collections.emptyList(), Collections.emptyList());
+    }
 
-    void add(ByteSlice key, List<EngineBatch.Write> later) {
-        writes.computeIfAbsent(key, _ -> new ArrayList<>(2)).addAll(later);
+    /// By user key.
+    private final Map<ByteSlice, Writes> writes = new HashMap<>();
+
+    void add(ByteSlice key, List<KeyWrites> later) {
+        Writes earlier =
+                writes.computeIfAbsent(
+                        key, _ -> new Writes(new ArrayList<>(2), new ArrayList<>(1)));
+        earlier.batches().addAll(later);
+        later.forEach(batch -> earlier.all().addAll(batch.all()));
     }
 
     /// Returns whether a key of the range is written in a family.
@@ -64,11 +74,8 @@ final class AssumedCommits {
     /// The key's newest record that matches. Of two at one timestamp, the later write includes the earlier one.
     @Nullable Version find(ByteSlice key, Predicate<Version> matches) {
         Version newest = null;
-        for (EngineBatch.Write write : of(key)) {
-            ByteSlice record = write.value();
-            if (write.family() == Family.WRITE && record != null) {
-                Version version =
-                        new Version(VersionKey.timestamp(write.key()), WriteRecord.decode(record));
+        for (KeyWrites batch : writesOf(key).batches()) {
+            for (Version version : batch.versions()) {
                 if (matches.test(version)
                         && (newest == null || !newest.at().isAfter(version.at()))) {
                     newest = version;
@@ -112,9 +119,11 @@ final class AssumedCommits {
                 : later;
     }
 
-    /// Unlike `List.of()`, the empty list of `Collections` allocates no iterator.
     private List<EngineBatch.Write> of(ByteSlice key) {
-        List<EngineBatch.Write> found = writes.isEmpty() ? null : writes.get(key);
-        return found == null ? Collections.emptyList() : found;
+        return writesOf(key).all();
+    }
+
+    private Writes writesOf(ByteSlice key) {
+        return writes.isEmpty() ? Writes.NONE : writes.getOrDefault(key, Writes.NONE);
     }
 }

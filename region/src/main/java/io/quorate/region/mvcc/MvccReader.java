@@ -176,8 +176,11 @@ public final class MvccReader implements AutoCloseable {
         pending = tail;
         decided = decidedLocks;
         tail.byKey()
-                .forEach((key, entries) ->
-                        entries.forEach(entry -> assumed.add(key, entry.writesOf(key))));
+                .forEach((key, entries) -> {
+                    List<KeyWrites> writes = new ArrayList<>(entries.size());
+                    entries.forEach(entry -> writes.add(entry.writesOf(key)));
+                    assumed.add(key, writes);
+                });
     }
 
     /// Shows the first locks of a key's queue as pending versions. The command must not write that
@@ -219,16 +222,14 @@ public final class MvccReader implements AutoCloseable {
 
     /// Returns the key's commit and rollback records that a new leader may lack, in the order of the log.
     public List<Version> pendingVersions(ByteSlice key) {
-        List<Version> versions = new ArrayList<>(0);
-        for (PendingEntry entry : pending.of(key)) {
-            for (EngineBatch.Write write : entry.writesOf(key)) {
-                ByteSlice bytes = write.value();
-                if (write.family() == Family.WRITE && bytes != null) {
-                    WriteRecord record = WriteRecord.decode(bytes);
-                    if (!isDecided(key, record.start())
-                            || !record.sharers().stream().allMatch(each -> isDecided(key, each))) {
-                        versions.add(new Version(VersionKey.timestamp(write.key()), record));
-                    }
+        List<PendingEntry> entries = pending.of(key);
+        List<Version> versions = new ArrayList<>(entries.size());
+        for (PendingEntry entry : entries) {
+            for (Version version : entry.writesOf(key).versions()) {
+                WriteRecord record = version.record();
+                if (!isDecided(key, record.start())
+                        || !record.sharers().stream().allMatch(each -> isDecided(key, each))) {
+                    versions.add(version);
                 }
             }
         }
@@ -265,7 +266,7 @@ public final class MvccReader implements AutoCloseable {
 
     /// Shows a key to commands as if the commit of one of its locks were in the snapshot.
     public void assume(ByteSlice key, EngineBatch commit) {
-        assumed.add(key, commit.writes());
+        assumed.add(key, List.of(new KeyWrites(commit.writes())));
     }
 
     /// The entry of the key's newest PUT or DELETE in the snapshot.
@@ -474,7 +475,7 @@ public final class MvccReader implements AutoCloseable {
     private boolean hasPendingChangeFrom(ByteSlice key, Timestamp least) {
         List<PendingEntry> entries = pending.of(key);
         for (int i = 0; i < entries.size(); i++) {
-            for (EngineBatch.Write write : entries.get(i).writesOf(key)) {
+            for (EngineBatch.Write write : entries.get(i).writesOf(key).all()) {
                 ByteSlice record = write.value();
                 if (write.family() == Family.WRITE
                         && record != null

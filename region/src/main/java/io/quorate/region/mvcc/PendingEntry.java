@@ -9,7 +9,6 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.VersionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,7 @@ public final class PendingEntry {
     private final Promise<Boolean> applied = new Promise<>();
 
     /// The writes by user key. The first reader groups them, since most entries never have one.
-    private volatile @Nullable Map<ByteSlice, List<Write>> byKey;
+    private volatile @Nullable Map<ByteSlice, KeyWrites> byKey;
 
     /// @param locks implements [#lockOn]
     public PendingEntry(EngineBatch writes, Function<ByteSlice, @Nullable LockInfo> locks) {
@@ -39,9 +38,9 @@ public final class PendingEntry {
         return locks.apply(key);
     }
 
-    /// Returns the entry's writes to a user key, in all families and in their order.
-    public List<Write> writesOf(ByteSlice key) {
-        Map<ByteSlice, List<Write>> grouped = byKey;
+    /// Returns the entry's writes to a user key.
+    public KeyWrites writesOf(ByteSlice key) {
+        Map<ByteSlice, KeyWrites> grouped = byKey;
         if (grouped == null) {
             grouped = new HashMap<>();
             for (Write write : writes.writes()) {
@@ -49,10 +48,12 @@ public final class PendingEntry {
                         write.family() == Family.LOCK
                                 ? write.key()
                                 : VersionKey.userKey(write.key());
-                grouped.computeIfAbsent(userKey, _ -> new ArrayList<>(2)).add(write);
+                grouped.computeIfAbsent(userKey, _ -> new KeyWrites(new ArrayList<>(2)))
+                        .all()
+                        .add(write);
             }
             byKey = grouped;
         }
-        return grouped.getOrDefault(key, List.of());
+        return grouped.getOrDefault(key, KeyWrites.NONE);
     }
 }

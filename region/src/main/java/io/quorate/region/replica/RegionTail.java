@@ -187,7 +187,7 @@ final class RegionTail {
         List<LockInfo> locks = new ArrayList<>(0);
         byKey.forEach((key, entries) -> {
             for (PendingEntry entry : range.contains(key) ? entries : List.<PendingEntry>of()) {
-                for (EngineBatch.Write write : entry.writesOf(key)) {
+                for (EngineBatch.Write write : entry.writesOf(key).all()) {
                     ByteSlice value = write.value();
                     if (write.family() == Family.LOCK && value != null) {
                         LockRecord.decodeAll(value).stream()
