@@ -129,7 +129,7 @@ final class HotSchedules implements HotWorkload {
                 assertThat(textOf(query.apply(sql))).as(sql).isEqualTo(sorted(require(sql)));
             }
         }
-        query.apply("ADMIN CHECK TABLE " + String.join(", ", statements.tables()));
+        var _ = query.apply("ADMIN CHECK TABLE " + String.join(", ", statements.tables()));
     }
 
     @Override

@@ -33,7 +33,7 @@ class PlantedFaultsTest {
             "half a transaction|a commit is lost|an aborted write|do not balance|a misplaced|the feed";
 
     /// @param finding a pattern for the first line of the failure
-    private record Planted(
+    record Planted(
             Enum<?> rule,
             Function<SimRandom, HotWorkload> workloads,
             List<Outage> outages,
