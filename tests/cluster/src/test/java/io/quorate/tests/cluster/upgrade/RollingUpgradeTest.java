@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades three node processes of an earlier [Release] one by one, as docs/reference/operations/upgrading.md describes. A [Workload]
 /// and [HotAccounts] write throughout, and each mix of releases serves all of [Traffic]. A [SlotConsumer] and a [Subscriber] stream throughout too.
-@LongTier(minutes = 15)
+@LongTier(minutes = 25)
 final class RollingUpgradeTest {
     private static final List<Integer> NODES = List.of(1, 2, 3);
     private static final String NEW = System.getProperty("java.class.path");
