@@ -5,6 +5,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Trace;
 import io.quorate.common.internal.Deadline;
 import io.quorate.common.trace.Wait;
+import io.quorate.region.api.LockInfo;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,14 @@ public record PendingWrites(Map<ByteSlice, List<PendingEntry>> byKey) {
     /// Waits for the entries. Returns true once all are applied, false if one is lost, and null if
     /// the time is up or the caller's work is cancelled.
     public @Nullable Boolean await(Env env, long timeoutNanos) {
+        return await(env, timeoutNanos, null);
+    }
+
+    /// As [#await(Env, long)].
+    ///
+    /// @param released the lock for which the caller has just waited. A wait for the entries of its
+    ///     key is traced as the rest of that wait
+    public @Nullable Boolean await(Env env, long timeoutNanos, @Nullable LockInfo released) {
         Deadline deadline = Deadline.exactlyIn(env, timeoutNanos);
         for (Map.Entry<ByteSlice, List<PendingEntry>> each : byKey.entrySet()) {
             PendingEntry last = each.getValue().getLast();
@@ -35,7 +44,13 @@ public record PendingWrites(Map<ByteSlice, List<PendingEntry>> byKey) {
                 Trace trace = Trace.current();
                 long mark = trace.begin(env);
                 isApplied = last.applied().await(env, deadline.leftNanos());
-                trace.endWait(env, mark, Wait.forLatch(each.getKey(), each.getValue().size() - 1));
+                ByteSlice key = each.getKey();
+                trace.endWait(
+                        env,
+                        mark,
+                        released != null && released.key().equals(key)
+                                ? Wait.forRow(key, released.start().value(), 0)
+                                : Wait.forLatch(key, each.getValue().size() - 1));
             }
             if (isApplied == null || !isApplied) {
                 return isApplied;

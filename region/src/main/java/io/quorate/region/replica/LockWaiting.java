@@ -175,10 +175,11 @@ final class LockWaiting {
         boolean mayWait = limit.mayWait();
         Latches.Holding latch = null;
         ByteSlice turnAt = null;
+        LockInfo awaited = null;
         try {
             while (true) {
                 switch (pipeline.tryOnce(
-                        work, mayWait ? claim : null, latch, Deadline.in(env, tryNanos))) {
+                        work, mayWait ? claim : null, latch, awaited, Deadline.in(env, tryNanos))) {
                     case WritePipeline.Try.Replied(RegionReply reply) -> {
                         if (turnAt != null && leavesLock.test(reply)) {
                             turnAt = null;
@@ -196,6 +197,7 @@ final class LockWaiting {
                         }
                         turnAt = null;
                         latch = null;
+                        awaited = locked.lock();
                         switch (awaitTraced(locked.lock(), waiter, work.header(), limit)) {
                             case null -> {
                                 if (Cancellation.isWanted()) {

@@ -147,7 +147,7 @@ final class WritePipeline {
     }
 
     RegionReply run(RegionHeader header, WriteCommand command, Deadline deadline) {
-        return replyOf(tryOnce(Work.of(header, command), null, null, deadline));
+        return replyOf(tryOnce(Work.of(header, command), null, null, null, deadline));
     }
 
     /// Evaluates a command without waiting for anything, and adds its entry to a batch.
@@ -168,12 +168,16 @@ final class WritePipeline {
     ///
     /// @param claim with which it stands in line, under the latches, if a lock is in its way; null if it must not wait
     /// @param latch reserved for its only key; null if it queues for its latches
+    /// @param released the lock for which the request has just waited, if there is one
     Try tryOnce(
             Work work,
             LockWaiters.@Nullable Claim claim,
             Latches.@Nullable Holding latch,
+            @Nullable LockInfo released,
             Deadline deadline) {
-        return new Attempt(work, deadline, claim).run(latch);
+        Attempt attempt = new Attempt(work, deadline, claim);
+        attempt.released = released;
+        return attempt.run(latch);
     }
 
     /// Refuses a request if a row lock in the leader's memory, or a pending commit, is in its way.
@@ -362,6 +366,9 @@ final class WritePipeline {
 
         /// What a load publishes instead of its keys.
         private @Nullable KeyRange loaded;
+
+        /// The lock for which the request has waited before this attempt.
+        private @Nullable LockInfo released;
 
         Attempt(Work work, Deadline deadline, LockWaiters.@Nullable Claim waiter) {
             this.work = work;
@@ -764,7 +771,8 @@ final class WritePipeline {
         private RegionReply confirmedAfterTail(Judged judged, Leadership.Term term) {
             Awaited awaited = judged.awaited();
             if (!awaited.entries().isEmpty()) {
-                Boolean isApplied = awaited.entries().await(context.env(), deadline.leftNanos());
+                Boolean isApplied =
+                        awaited.entries().await(context.env(), deadline.leftNanos(), released);
                 if (isApplied == null) {
                     return new RegionError.ServerBusy("other requests work on the keys");
                 }
