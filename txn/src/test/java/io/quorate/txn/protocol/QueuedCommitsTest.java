@@ -13,8 +13,12 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.Dependency;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockKind;
+import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionFaults;
@@ -32,9 +36,11 @@ import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +48,7 @@ import org.junit.jupiter.api.Test;
 class QueuedCommitsTest {
     private static final ByteSlice LEFT = key(0, "warm");
     private static final ByteSlice RIGHT = key(1, "warm");
+    private static final ByteSlice OTHER = key(0, "other");
     private static final long ROUND_MILLIS = 40;
     private static final String QUEUED = "quorate_region_queued_commits_total";
 
@@ -317,44 +324,170 @@ class QueuedCommitsTest {
     /// writer could commit between the two unnoticed.
     @Test
     void aGrantWaitsForTheQueueIfAnotherKeyRaisesItsFloor() {
-        ByteSlice other = key(0, "other");
         play(cluster -> {
             cluster.put(1, "other", "0");
             Timestamp start = cluster.stores.oracle().next();
             appendBoth(cluster, new Cancellation());
-            Transaction later = Counters.begin(cluster);
-            Counters.increment(later, other);
-            cluster.read("unrelated");
-            cluster.start(() -> Counters.commit(later));
-            cluster.sleep(2);
+            appendOther(cluster);
 
-            SendResult result =
-                    cluster.router.call(
-                            other,
-                            10_000 * MILLI,
-                            header ->
-                                    RegionCall.lock(
-                                            new RegionRequest.PessimisticLock(
-                                                    header,
-                                                    List.of(other, LEFT),
-                                                    other,
-                                                    start,
-                                                    start,
-                                                    30_000,
-                                                    0,
-                                                    false,
-                                                    true,
-                                                    true,
-                                                    RowLock.NO_KEY_UPDATE,
-                                                    null),
-                                            false,
-                                            false,
-                                            true));
+            RegionReply.Locked locked = granted(lockOtherAndLeft(cluster, start));
 
-            RegionReply.Locked locked =
-                    (RegionReply.Locked) ((SendResult.Answered) result).answer();
             assertThat(locked.values()).map(Counters::valueOf).containsExactly(1, 1);
-            assertThat(locked.dependencies()).map(Dependency::key).containsExactly(other);
+            assertThat(locked.dependencies()).map(Dependency::key).containsExactly(OTHER);
+        });
+    }
+
+    /// 1. The first commit is pending, and another key has a later version.
+    /// 2. The second transaction locks both keys, with that later version as its floor.
+    /// 3. The first commit outlives its right leader, so it commits without a decision here.
+    /// 4. The third transaction drops the row lock, and commits at the floor.
+    ///
+    /// The stores close a timestamp each second, which passes the floor like a read. So the last step
+    /// follows the third at once.
+    @Test
+    void noUpdateIsLostBelowAFloorThatAnotherKeyHasRaised() {
+        try (OneLeader cluster = withSeparateFollowers()) {
+            cluster.run(() -> {
+                cluster.put(2, "warm", "0");
+                cluster.put(1, "other", "0");
+                Timestamp start = cluster.stores.oracle().next();
+                Promise<String> first = appendBoth(cluster, new Cancellation());
+                cluster.sleep(ROUND_MILLIS * 3 / 4);
+                cluster.cutLeaderOf(RIGHT);
+                cluster.world
+                        .network()
+                        .partition(List.of(cluster.env.node()), cluster.followersOf(RIGHT));
+                Transaction third = cluster.writing(1, "warm", "2");
+                appendOther(cluster);
+                Promise<SendResult> early = cluster.start(() -> lockOtherAndLeft(cluster, start));
+                while (isLeading(cluster, RIGHT)) {
+                    cluster.sleep(1);
+                }
+                Promise<String> outcome = cluster.start(() -> Counters.commit(third));
+                cluster.sleep(2);
+                cluster.world.network().heal();
+                assertThat(List.of(first.await(), outcome.await()))
+                        .containsOnly(Counters.COMMITTED);
+
+                RegionReply.Locked locked =
+                        granted(
+                                early.await() instanceof SendResult.Answered answered
+                                                && answered.answer().error() == null
+                                        ? answered
+                                        : lockOtherAndLeft(cluster, start));
+
+                assertThat(incrementLeft(cluster, start, locked).error()).isNull();
+                assertThat(cluster.read("warm")).startsWith("3", "1");
+            });
+        }
+    }
+
+    private static boolean isLeading(OneLeader cluster, ByteSlice key) {
+        return LEADER.equals(
+                cluster.stores
+                        .node(LEADER)
+                        .store()
+                        .locate(KeyRange.prefix(key))
+                        .getFirst()
+                        .leader());
+    }
+
+    /// Increments the other key at a later timestamp, and returns when that commit is appended.
+    private static void appendOther(OneLeader cluster) {
+        Transaction later = Counters.begin(cluster);
+        Counters.increment(later, OTHER);
+        cluster.read("unrelated");
+        cluster.start(() -> Counters.commit(later));
+        cluster.sleep(2);
+    }
+
+    /// Asks for the newest versions of two keys in one request, and accepts pending ones.
+    private static SendResult lockOtherAndLeft(OneLeader cluster, Timestamp start) {
+        return cluster.router.call(
+                OTHER,
+                10_000 * MILLI,
+                header ->
+                        RegionCall.lock(
+                                new RegionRequest.PessimisticLock(
+                                        header,
+                                        List.of(OTHER, LEFT),
+                                        OTHER,
+                                        start,
+                                        start,
+                                        30_000,
+                                        0,
+                                        false,
+                                        true,
+                                        true,
+                                        RowLock.NO_KEY_UPDATE,
+                                        null),
+                                false,
+                                false,
+                                true));
+    }
+
+    private static RegionReply.Locked granted(SendResult result) {
+        RegionReply.Locked locked = (RegionReply.Locked) ((SendResult.Answered) result).answer();
+        assertThat(locked.error()).isNull();
+        return locked;
+    }
+
+    /// Commits the sum of one and the value that [#lockOtherAndLeft] has returned for the left key.
+    private static RegionReply.Answer incrementLeft(
+            OneLeader cluster, Timestamp start, RegionReply.Locked locked) {
+        ByteSlice sum = ByteSlice.utf8("" + (Counters.valueOf(locked.values().getLast()) + 1));
+        Timestamp floor = locked.forUpdate();
+        RowLock mode = RowLock.NO_KEY_UPDATE;
+        List<Mutation> mutations =
+                List.of(
+                        new Mutation(
+                                LockKind.LOCK, OTHER, ByteSlice.EMPTY, false, true, floor, mode),
+                        new Mutation(LockKind.PUT, LEFT, sum, false, true, floor, mode));
+        Timestamp fresh = cluster.stores.oracle().next();
+        SendResult result =
+                cluster.router.call(
+                        OTHER,
+                        10_000 * MILLI,
+                        header ->
+                                RegionCall.prewrite(
+                                        new RegionRequest.Prewrite(
+                                                header,
+                                                mutations,
+                                                OTHER,
+                                                start,
+                                                fresh,
+                                                30_000,
+                                                true,
+                                                Timestamp.MAX,
+                                                CommitProtocol.TWO_PHASE,
+                                                List.of(),
+                                                0),
+                                        false,
+                                        null,
+                                        Objects.requireNonNullElse(
+                                                locked.dependencies(), List.of())));
+        return ((SendResult.Answered) result).answer();
+    }
+
+    @Test
+    void aTransactionGathersAtMost64Dependencies() {
+        ByteSlice[] rows =
+                IntStream.range(0, 65).mapToObj(i -> key(0, "row" + i)).toArray(ByteSlice[]::new);
+        play(cluster -> {
+            cluster.locking(List.of(rows), "0").commit(Timestamp.MAX);
+            cluster.delayReplication(Duration.ofMillis(10 * ROUND_MILLIS));
+            Transaction first = cluster.locking(List.of(rows), "1");
+            Promise<String> outcome = cluster.start(() -> Counters.commit(first));
+            cluster.sleep(2);
+            Transaction second = Counters.begin(cluster);
+
+            Counters.increment(second, Arrays.copyOf(rows, 64));
+            assertThat(outcome.isDone()).isFalse();
+            assertThat(Counters.increment(second, rows[64])).isEqualTo(2);
+
+            assertThat(cluster.metric(LEADER, "quorate_region_pending_grants_total")).isEqualTo(64);
+            assertThat(Counters.commit(second)).isEqualTo(Counters.COMMITTED);
+            assertThat(cluster.read("row0")).startsWith("2");
         });
     }
 
@@ -392,9 +525,7 @@ class QueuedCommitsTest {
 
     /// The right key's region commits nothing until it has another leader. The left one keeps its own.
     private static void playLosingTheRightLeader(Consumer<OneLeader> scenario) {
-        try (OneLeader cluster = new OneLeader(1, 1, 1, true, 2)) {
-            cluster.replaceFollower(1, FOLLOWER);
-            cluster.delayReplication(Duration.ofMillis(ROUND_MILLIS));
+        try (OneLeader cluster = withSeparateFollowers()) {
             cluster.run(() -> {
                 cluster.put(2, "warm", "0");
                 cluster.cutLeaderOf(RIGHT);
@@ -402,6 +533,14 @@ class QueuedCommitsTest {
             });
             assertThat(cluster.stores.leaderOf(LEFT)).isEqualTo(LEADER);
         }
+    }
+
+    /// Returns a cluster whose right region can lose its leader alone.
+    private static OneLeader withSeparateFollowers() {
+        OneLeader cluster = new OneLeader(1, 1, 1, true, 2);
+        cluster.replaceFollower(1, FOLLOWER);
+        cluster.delayReplication(Duration.ofMillis(ROUND_MILLIS));
+        return cluster;
     }
 
     /// Increments both keys, and returns when that commit is appended.
