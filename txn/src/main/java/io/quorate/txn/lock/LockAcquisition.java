@@ -72,6 +72,11 @@ final class LockAcquisition {
     /// Null before the first pause.
     private @Nullable Backoff backoff;
 
+    /// For NOWAIT: drawn when the request first finds that a holder has ended, and null before. A
+    /// transaction that began later has held its lock during the request, whatever its status is now.
+    /// On a hot row every holder may have committed by the time that its status is known.
+    private @Nullable Timestamp firstClearedAt;
+
     /// Which version of its keys a part locks.
     private enum Aim {
         /// That at the part's timestamp; a newer one is refused.
@@ -477,6 +482,9 @@ final class LockAcquisition {
         if (mayBeOver(lock)
                 && resolver.resolveForWrite(lock, part.keys()) instanceof Resolution.Cleared) {
             resolver.noteCleared(lock);
+            if (request.waitPolicy() == WaitPolicy.NOWAIT && firstClearedAt == null) {
+                firstClearedAt = request.age().oracle().next();
+            }
             retry(part.of(part.keys()));
             return;
         }
@@ -514,7 +522,7 @@ final class LockAcquisition {
                     case SKIP_LOCKED ->
                             lock.kind() != LockKind.PESSIMISTIC
                                     || LockWait.isExpired(lock, nowMillis);
-                    case NOWAIT -> true;
+                    case NOWAIT -> firstClearedAt == null || lock.start().isBefore(firstClearedAt);
                 };
     }
 

@@ -6,6 +6,7 @@ import static io.quorate.txn.protocol.OneLeader.key;
 import static io.quorate.txn.protocol.ProtocolWorld.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
@@ -43,6 +44,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whole commits that follow each other on a key before the first is durable. All times are simulated.
 class QueuedCommitsTest {
@@ -467,6 +470,46 @@ class QueuedCommitsTest {
                                         Objects.requireNonNullElse(
                                                 locked.dependencies(), List.of())));
         return ((SendResult.Answered) result).answer();
+    }
+
+    /// Each holder has committed by the time that its status is known, and the next has the row.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nowaitGivesUpOnARowThatStaysHot(boolean hasSeveralRegions) {
+        ByteSlice[] rows =
+                hasSeveralRegions ? new ByteSlice[] {LEFT, RIGHT} : new ByteSlice[] {LEFT};
+        play(cluster -> {
+            Promise<Boolean> stop = new Promise<>();
+            for (int i = 0; i < 8; i++) {
+                cluster.start(() -> {
+                    while (!stop.isDone()) {
+                        Transaction writer = Counters.begin(cluster);
+                        Counters.increment(writer, rows);
+                        cluster.sleep(ROUND_MILLIS / 4);
+                        Counters.commit(writer);
+                    }
+                    return true;
+                });
+            }
+            cluster.sleep(2 * ROUND_MILLIS);
+            Promise<Throwable> error =
+                    cluster.start(() ->
+                            catchThrowable(() ->
+                                    Counters.begin(cluster)
+                                            .beginStatement()
+                                            .lock(
+                                                    List.of(LEFT),
+                                                    RowLock.UPDATE,
+                                                    WaitPolicy.NOWAIT)));
+
+            Throwable refusal = error.await(cluster.env, 10 * ROUND_MILLIS * MILLI);
+            stop.complete(true);
+
+            assertThat(refusal)
+                    .isInstanceOfSatisfying(
+                            QuorateException.class,
+                            each -> assertThat(each.sqlState()).isEqualTo("55P03"));
+        });
     }
 
     @Test
