@@ -2,7 +2,11 @@ package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Trace;
+import io.quorate.common.internal.Deadline;
+import io.quorate.common.trace.Wait;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.format.LockRecord;
@@ -73,6 +77,33 @@ final class PendingLocks {
                     .flatMap(List::stream)
                     .map(lock -> lock.commit().decided())
                     .toList();
+        }
+
+        /// Waits for the decisions, and returns whether all have come in time. The wait is traced as
+        /// one for the rows.
+        ///
+        /// @param released the lock for which the caller has just waited; its holder is named for its key
+        boolean await(Env env, Deadline deadline, @Nullable LockInfo released) {
+            for (Map.Entry<ByteSlice, List<Pending>> each : byKey.entrySet()) {
+                ByteSlice key = each.getKey();
+                Timestamp holder =
+                        released != null && released.key().equals(key)
+                                ? released.start()
+                                : each.getValue().getLast().txn().start();
+                for (Pending lock : each.getValue()) {
+                    Promise<Boolean> decision = lock.commit().decided();
+                    if (!decision.isDone()) {
+                        Trace trace = Trace.current();
+                        long mark = trace.begin(env);
+                        decision.await(env, deadline.leftNanos());
+                        trace.endWait(env, mark, Wait.forRow(key, holder.value(), 0));
+                    }
+                    if (!Boolean.TRUE.equals(decision.peek())) {
+                        return false;
+                    }
+                }
+            }
+            return true;
         }
     }
 

@@ -2,7 +2,6 @@ package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.Priority;
@@ -11,6 +10,7 @@ import io.quorate.common.env.Slack;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Backoff;
 import io.quorate.common.internal.Deadline;
 import io.quorate.common.trace.Step;
 import io.quorate.raftstore.api.GroupStatus;
@@ -82,7 +82,8 @@ final class WritePipeline {
     /// Longer than it takes to cut a region, or to change its leader.
     private static final long SHUT_NANOS = 3_000_000_000L;
 
-    private static final long BUSY_PAUSE_NANOS = 1_000_000L;
+    private static final long BUSY_PAUSE_FIRST_NANOS = 1_000_000L;
+    private static final long BUSY_PAUSE_MAX_NANOS = 8_000_000L;
 
     private static final RegionError NOT_SYNCED =
             new RegionError.ServerBusy("the new leader has no timestamp yet");
@@ -265,15 +266,17 @@ final class WritePipeline {
                 context.env(),
                 term.pendingLocks().of(rest.stream().map(LockInfo::key).toList()).decisions(),
                 Deadline.exactlyIn(context.env(), deadline.leftNanos() / 2));
+        Backoff backoff = new Backoff(context.env(), BUSY_PAUSE_FIRST_NANOS, BUSY_PAUSE_MAX_NANOS);
         while (!rest.isEmpty()) {
             List<ByteSlice> keys =
                     LockPage.of(rest, LOCKS_PER_ENTRY).locks().stream().map(LockInfo::key).toList();
             RegionReply reply = run(header, new StoreLocksCommand(keys), deadline);
             if (reply instanceof RegionError.ServerBusy
-                    && deadline.leftNanos() > BUSY_PAUSE_NANOS
-                    && !Cancellation.isWanted()) {
-                // The log's backlog shrinks with the next round.
-                Cancellation.sleep(context.env(), BUSY_PAUSE_NANOS);
+                    && deadline.leftNanos() > BUSY_PAUSE_MAX_NANOS
+                    && backoff.tryPause()) {
+                // The log's backlog shrinks with the next round. No lock may enter the memory
+                // meanwhile, however long that takes.
+                expectNewVersion(term);
                 continue;
             }
             if (reply instanceof RegionError error) {
@@ -789,9 +792,7 @@ final class WritePipeline {
         /// Returns whether the pending locks that a reply depends on are decided in time.
         private boolean awaitDecisions(Judged judged) {
             PendingLocks.Copy locks = judged.awaited().locks();
-            return locks.commits().isEmpty()
-                    || Boolean.TRUE.equals(
-                            WholeCommit.awaitAll(context.env(), locks.decisions(), deadline));
+            return locks.commits().isEmpty() || locks.await(context.env(), deadline, released);
         }
 
         /// The answer, if this replica led without a break since before it read.

@@ -13,7 +13,10 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.trace.TraceLevel;
+import io.quorate.common.trace.Wait;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.Dependency;
 import io.quorate.region.api.KeyError;
@@ -510,6 +513,34 @@ class QueuedCommitsTest {
                             QuorateException.class,
                             each -> assertThat(each.sqlState()).isEqualTo("55P03"));
         });
+    }
+
+    /// The entry of the left region is applied, and the decision waits for the right one.
+    @Test
+    void theWaitForADecisionIsTracedAsARowWait() {
+        try (OneLeader cluster = withSeparateFollowers()) {
+            cluster.run(() -> {
+                cluster.put(2, "warm", "0");
+                for (NodeId follower : cluster.followersOf(RIGHT)) {
+                    cluster.world
+                            .network()
+                            .delay(LEADER, follower, Duration.ofMillis(2 * ROUND_MILLIS));
+                }
+                appendBoth(cluster, new Cancellation());
+                cluster.sleep(2 * ROUND_MILLIS);
+                Trace trace = new Trace(TraceLevel.BREAKDOWN);
+
+                assertThat(trace.call(() -> cluster.lockNewest(LEFT))).isEqualTo("1");
+
+                assertThat(trace.takeWaits())
+                        .singleElement()
+                        .satisfies(wait -> {
+                            assertThat(wait.kind()).isEqualTo(Wait.Kind.ROW);
+                            assertThat(wait.key()).isEqualTo(LEFT);
+                            assertThat(wait.nanos()).isGreaterThan(ROUND_MILLIS * MILLI);
+                        });
+            });
+        }
     }
 
     @Test
