@@ -11,20 +11,16 @@ import java.util.List;
 /// @param keyTypes by which keys are compared
 /// @param calls the aggregates of which the one match of a key consists; empty if matches are rows
 /// @param rest computes the subquery from the matches of its arguments, which it reads as [#MATCHES]
-/// @param outerTables the ids of the WITH queries around the subquery that `plan` reads
-/// @param replacesSearch whether single runs search an index, and so read less than `plan`
-/// @param worthwhileRuns after this many runs for single arguments, as much was spent as `plan` costs
-/// @param worthwhileKeys the same in keys read, in case those runs cost more than was estimated
+/// @param cost the estimated cost of `plan`
+/// @param keysRead the estimated keys that `plan` reads
 public record GroupedPlan(
         PlanNode plan,
         List<Scalar> keys,
         List<SqlType> keyTypes,
         List<AggregateCall> calls,
         PlanNode rest,
-        List<Integer> outerTables,
-        boolean replacesSearch,
-        long worthwhileRuns,
-        long worthwhileKeys) {
+        double cost,
+        double keysRead) {
     /// The id of the common table that holds the matches. No WITH query has it.
     public static final int MATCHES = -1;
 }

@@ -245,7 +245,7 @@ public sealed interface PlanNode {
             JoinKind kind,
             PlanNode left,
             PlanNode right,
-            @Nullable GroupedPlan grouped,
+            @Nullable LateGroupedPlan grouped,
             List<Scalar> arguments,
             @Nullable Scalar condition,
             int rightWidth,

@@ -24,10 +24,11 @@ public final class ScalarCompiler {
             return plan(query);
         }
 
-        /// Plans a correlated query for all its arguments at once. Returns null if that is impossible or needless.
+        /// Prepares to plan a correlated query for all its arguments at once. Returns null if that
+        /// is impossible.
         ///
         /// @param single its plan for one set of arguments
-        default @Nullable GroupedPlan planGrouped(
+        default @Nullable LateGroupedPlan planGrouped(
                 Rel query, boolean testsExistence, PlanNode single) {
             return null;
         }
@@ -39,6 +40,12 @@ public final class ScalarCompiler {
     /// The subqueries without arguments, by the identity of their query. Copies of one, as in the filters of partitions, get
     /// the same plan, and so the same result.
     private final Map<Rel, Subplan> independent = new IdentityHashMap<>(0);
+
+    /// Each use so far of a subquery without arguments.
+    private final List<Subplan> initPlans = new ArrayList<>(0);
+
+    /// See [#inherit].
+    private List<Subplan> inherited = List.of();
 
     public ScalarCompiler(SubqueryPlanner planner, boolean hashesLists) {
         this.hashesLists = hashesLists;
@@ -54,8 +61,25 @@ public final class ScalarCompiler {
     }
 
     /// See [SubqueryPlanner#planGrouped].
-    public @Nullable GroupedPlan planLateral(Rel query, PlanNode single) {
+    public @Nullable LateGroupedPlan planLateral(Rel query, PlanNode single) {
         return planner.planGrouped(query, false, single);
+    }
+
+    /// Returns a mark for [#initPlansSince].
+    public int mark() {
+        return initPlans.size();
+    }
+
+    /// Returns the subqueries without arguments, at any depth, of the expressions that were
+    /// compiled since the mark.
+    public List<Subplan> initPlansSince(int mark) {
+        return List.copyOf(initPlans.subList(mark, initPlans.size()));
+    }
+
+    /// Gives subqueries without arguments the plans that another compiler made for equal ones. They
+    /// then run once for both.
+    public void inherit(List<Subplan> subplans) {
+        inherited = subplans;
     }
 
     private Scalar compile(Expr expr, boolean isFilter) {
@@ -81,23 +105,40 @@ public final class ScalarCompiler {
             planSubqueries(operand, subplans);
         }
         if (expr instanceof Subquery subquery) {
-            Subplan original = independent.get(subquery.query());
-            if (original != null && isCopy(subquery, original.subquery())) {
+            Subplan original = originalOf(subquery);
+            if (original != null) {
                 subplans.add(new Subplan(subquery, original.plan(), null));
+                initPlans.add(original);
                 return;
             }
             boolean testsExistence = subquery.kind() == Expr.SubqueryKind.EXISTS;
             Rel query = testsExistence ? withoutOutputs(subquery.query()) : subquery.query();
             PlanNode plan = testsExistence ? planner.planFirstRow(query) : planner.plan(query);
-            GroupedPlan grouped =
+            LateGroupedPlan grouped =
                     subquery.arguments().isEmpty()
                             ? null
                             : planner.planGrouped(query, testsExistence, plan);
             subplans.add(new Subplan(subquery, plan, grouped));
             if (subquery.arguments().isEmpty()) {
                 independent.put(subquery.query(), subplans.getLast());
+                initPlans.add(subplans.getLast());
             }
         }
+    }
+
+    /// Returns the plan that a subquery shares with an earlier copy; null if there is none.
+    private @Nullable Subplan originalOf(Subquery subquery) {
+        Subplan own = independent.get(subquery.query());
+        if (own != null && isCopy(subquery, own.subquery())) {
+            return own;
+        }
+        for (Subplan other : inherited) {
+            if (isCopy(subquery, other.subquery())
+                    && subquery.query().equals(other.subquery().query())) {
+                return other;
+            }
+        }
+        return null;
     }
 
     private static boolean isCopy(Subquery subquery, Subquery original) {

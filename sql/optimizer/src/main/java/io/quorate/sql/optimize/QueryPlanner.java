@@ -27,11 +27,13 @@ import io.quorate.sql.optimize.rewrite.Rewriter;
 import io.quorate.sql.optimize.search.PlanSearch;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.plan.GroupedPlan;
+import io.quorate.sql.plan.LateGroupedPlan;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.RecheckPlan;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
+import io.quorate.sql.plan.Subplan;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -62,10 +64,17 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     private boolean picksForLocks;
 
     private final Map<Rel, CostedPlan> laterals = new IdentityHashMap<>(2);
-    private final Map<PlanNode, Cost> costs = new IdentityHashMap<>(2);
+    private final Map<PlanNode, Run> runs = new IdentityHashMap<>(2);
     private final List<TableRead> reads = new ArrayList<>();
     private Cost totalCost = Cost.ZERO;
     private boolean usedCalcite;
+
+    /// The cost of one run of each correlated query so far, except those that will stop scanning
+    /// their tables for each row.
+    private Cost costForEachRow = Cost.ZERO;
+
+    /// What one run of a plan costs, and the subqueries without arguments in the plan.
+    private record Run(Cost cost, List<Subplan> initPlans) {}
 
     /// @param changes plans the statements in WITH that change rows
     /// @param expansion replaces tables with their partitions or inheritors
@@ -121,21 +130,41 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     }
 
     private RecheckPlan planLater(Rel.Recheck recheck) {
-        return new RecheckPlan(
-                recheck,
-                new LatePlanning(statistics, rules, rewriter, stages, Map.copyOf(commonTableRows)));
+        return new RecheckPlan(recheck, latePlanning()::compileAll);
     }
 
-    /// Plans expressions whose partitions are chosen, with a new planner each time.
+    private LatePlanning latePlanning() {
+        return new LatePlanning(statistics, rules, rewriter, stages, Map.copyOf(commonTableRows));
+    }
+
+    /// Plans expressions and queries whose partitions are chosen, with a new planner each time.
     private record LatePlanning(
             Statistics statistics,
             Set<PlannerRule> rules,
             Supplier<Rewriter> rewriter,
             StageChoice stages,
-            Map<Integer, Double> commonTableRows)
-            implements Function<List<Expr>, List<Scalar>> {
-        @Override
-        public List<Scalar> apply(List<Expr> expressions) {
+            Map<Integer, Double> commonTableRows) {
+        List<Scalar> compileAll(List<Expr> expressions) {
+            return newPlanner().compiler().compileAll(expressions);
+        }
+
+        /// @param initPlans those of the plan for single arguments, whose results both plans share
+        GroupedPlan plan(GroupedQuery query, boolean testsExistence, List<Subplan> initPlans) {
+            QueryPlanner planner = newPlanner();
+            planner.compiler().inherit(initPlans);
+            CostedPlan all = planner.optimize(query.all(), false);
+            Cost cost = all.cost().plus(planner.costForEachRow.multiplyBy(all.cost().rows()));
+            return new GroupedPlan(
+                    all.node(),
+                    planner.compiler().compileAll(query.keys()),
+                    query.keyTypes(),
+                    query.calls(),
+                    planner.optimize(query.rest(), testsExistence).node(),
+                    cost.total(),
+                    cost.rows());
+        }
+
+        private QueryPlanner newPlanner() {
             QueryPlanner planner =
                     new QueryPlanner(
                             statistics,
@@ -147,7 +176,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
                             },
                             UnaryOperator.identity());
             planner.commonTableRows.putAll(commonTableRows);
-            return planner.compiler().compileAll(expressions);
+            return planner;
         }
     }
 
@@ -186,16 +215,22 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
 
     @Override
     public PlanNode plan(Rel query) {
-        return counted(optimize(query, false));
+        return counted(planRun(query, false));
     }
 
     @Override
     public PlanNode planFirstRow(Rel query) {
-        return counted(optimize(query, true));
+        return counted(planRun(query, true));
+    }
+
+    private CostedPlan planRun(Rel query, boolean firstRowOnly) {
+        int mark = compiler().mark();
+        CostedPlan plan = optimize(query, firstRowOnly);
+        runs.put(plan.node(), new Run(plan.cost(), compiler().initPlansSince(mark)));
+        return plan;
     }
 
     private PlanNode counted(CostedPlan plan) {
-        costs.put(plan.node(), plan.cost());
         totalCost = totalCost.plus(plan.cost());
         return plan.node();
     }
@@ -204,9 +239,8 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     public CostedPlan lateral(Rel query) {
         CostedPlan plan = laterals.get(query);
         if (plan == null) {
-            plan = optimize(query, false);
+            plan = planRun(query, false);
             laterals.put(query, plan);
-            costs.put(plan.node(), plan.cost());
         }
         return plan;
     }
@@ -216,28 +250,39 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
         return commonTableRows;
     }
 
-    /// The executor switches to the decorrelated plan once the correlated one has cost as much.
     @Override
-    public @Nullable GroupedPlan planGrouped(Rel query, boolean testsExistence, PlanNode single) {
-        GroupedQuery grouped =
+    public @Nullable LateGroupedPlan planGrouped(
+            Rel query, boolean testsExistence, PlanNode single) {
+        Run run = Check.present(runs.get(single), "the subquery has been planned");
+        GroupedQuery divided =
                 rules.contains(PlannerRule.GROUP_SUBQUERIES)
                         ? GroupedQuery.of(query, testsExistence)
                         : null;
-        if (grouped == null || !grouped.improves(single)) {
+        boolean searches = GroupedQuery.searches(single);
+        if (divided == null || divided.runsRoutineAhead(searches)) {
+            costForEachRow = costForEachRow.plus(run.cost());
             return null;
         }
-        CostedPlan all = optimize(grouped.all(), false);
-        Cost once = Check.present(costs.get(single), "the subquery has been planned");
-        return new GroupedPlan(
-                all.node(),
-                compiler().compileAll(grouped.keys()),
-                grouped.keyTypes(),
-                grouped.calls(),
-                optimize(grouped.rest(), testsExistence).node(),
+        if (searches) {
+            costForEachRow = costForEachRow.plus(run.cost());
+        }
+        // Partitions are chosen now, so that the statement locks them.
+        GroupedQuery grouped =
+                new GroupedQuery(
+                        expansion.apply(divided.all()),
+                        divided.keys().stream().map(this::expandSubqueries).toList(),
+                        divided.keyTypes(),
+                        divided.calls(),
+                        expansion.apply(divided.rest()));
+        LatePlanning later = latePlanning();
+        // Holding rows is no cheaper than searching for them, unless the search reads others too.
+        boolean isCounted = searches && grouped.calls().isEmpty();
+        return new LateGroupedPlan(
+                () -> later.plan(grouped, testsExistence, run.initPlans()),
                 Rels.outerTables(grouped.all()),
-                GroupedQuery.searches(single),
-                Math.round(all.cost().divideBy(once)),
-                Math.max(1, Math.round(all.cost().rows() / 2)));
+                searches,
+                isCounted ? 0 : run.cost().total(),
+                run.cost().rows());
     }
 
     private CostedPlan optimize(Rel bound, boolean firstRowOnly) {

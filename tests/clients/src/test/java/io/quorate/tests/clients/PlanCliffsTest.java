@@ -110,6 +110,36 @@ class PlanCliffsTest {
     }
 
     @Test
+    void aSubqueryUnderAPolicyWithASubqueryRunsOnce() throws SQLException {
+        String sql =
+                "SELECT count(*) FILTER (WHERE EXISTS (SELECT FROM sale s WHERE s.customer = c.id)) FROM customer c";
+        execute(
+                connection,
+                "BEGIN",
+                "ALTER TABLE sale ENABLE ROW LEVEL SECURITY",
+                "CREATE POLICY today ON sale USING (day = (SELECT current_setting('app.day')::int))",
+                "SET LOCAL app.day = 7",
+                "SET LOCAL ROLE pg_read_all_data");
+        try {
+            assertThat(query(connection, sql)).containsExactly("55");
+            assertThat(keysRead(sql)).isLessThanOrEqualTo(3 * 20_300);
+        } finally {
+            execute(connection, "ROLLBACK");
+        }
+    }
+
+    @Test
+    void aSubqueryKeepsItsIndexWhereThatFindsFewerRowsThanItsKeyHas() throws SQLException {
+        String sql =
+                "SELECT sum(l.id) FROM generate_series(1, 400) g, LATERAL (SELECT id FROM note WHERE tenant = g % 2 AND id > g ORDER BY id LIMIT 100) l";
+        String plan = String.join("\n", query(connection, "EXPLAIN ANALYZE " + sql));
+        Matcher searches = Pattern.compile("using note_pkey .* loops=(\\d+)").matcher(plan);
+        assertThat(plan).contains("Lateral for all rows");
+        assertThat(searches.find()).isTrue();
+        assertThat(Integer.parseInt(searches.group(1))).isGreaterThan(360);
+    }
+
+    @Test
     void anOrderedJoinThatSpillsKeepsItsOrder() throws SQLException {
         String page =
                 "SELECT s.id FROM sale s JOIN generate_series(0, 40000) g ON g = s.day ORDER BY s.id DESC LIMIT 3";

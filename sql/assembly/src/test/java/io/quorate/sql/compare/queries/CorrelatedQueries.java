@@ -6,8 +6,18 @@ import java.util.List;
 
 /// Generates the forms whose plans avoid repeated or needless reads: subqueries that are correlated by
 /// equalities, conditions without columns, anti-joins, and pages of joins and partitions. They have
-/// NULLs, empty sides, and errors behind guards.
+/// NULLs, empty sides, inner subqueries, policies, and errors behind guards.
 final class CorrelatedQueries {
+    /// A table whose key finds many rows for a tenant, and one with policies.
+    static final List<String> DEFINITIONS =
+            List.of(
+                    "CREATE TABLE note (tenant int, id int, a int, c text, PRIMARY KEY (tenant, id))",
+                    "INSERT INTO note SELECT g % 2, g, nullif(g % 97, 3), chr(97 + g % 26) FROM generate_series(1, 800) g",
+                    "CREATE TABLE secured AS SELECT a, c FROM note WHERE id < 400",
+                    "ALTER TABLE secured ENABLE ROW LEVEL SECURITY",
+                    "CREATE POLICY level ON secured USING (a > (SELECT current_setting('app.level')::int))",
+                    "CREATE POLICY known ON secured USING (EXISTS (SELECT FROM heap h WHERE h.c = secured.c))");
+
     private static final List<String> TABLES =
             List.of("heap", "heap", "keyed", "pairs", "indexed", "nothing");
 
@@ -22,6 +32,13 @@ final class CorrelatedQueries {
     }
 
     private Queries.Query query() {
+        Queries.Query query = form();
+        return query.sql().contains("secured")
+                ? rows("SET LOCAL app.level = 2; SET LOCAL ROLE pg_read_all_data; " + query.sql())
+                : query;
+    }
+
+    private Queries.Query form() {
         return switch (random.below(8)) {
             case 0, 1 -> rows("SELECT o.a, o.c, %s FROM %s o".formatted(value(), table()));
             case 2 ->
@@ -114,7 +131,12 @@ final class CorrelatedQueries {
                         "o.a > 2",
                         "i.a + 0 > 99",
                         "i.c IS NULL");
-        return switch (random.below(4)) {
+        if (random.in100(35)) {
+            other += " AND " + innerSubquery();
+        }
+        return switch (random.below(6)) {
+            case 2 -> "note i WHERE i.tenant = o.a %% 2 AND %s AND %s".formatted(key, other);
+            case 3 -> "secured i WHERE %s AND %s".formatted(key, other);
             case 0 ->
                     "%s i JOIN %s j ON j.a = i.a WHERE %s AND %s"
                             .formatted(table(), table(), key, other);
@@ -123,6 +145,29 @@ final class CorrelatedQueries {
                             .formatted(table(), random.oneOf("", "LEFT"), table(), key, other);
             default -> "%s i WHERE %s AND %s".formatted(table(), key, other);
         };
+    }
+
+    /// Returns a condition with a subquery that reads the row `i`, the outer row, both or neither.
+    private String innerSubquery() {
+        String rows =
+                "%s n WHERE %s"
+                        .formatted(
+                                table(),
+                                random.oneOf(
+                                        "n.a > 1",
+                                        "n.a > 1",
+                                        "n.c = i.c",
+                                        "n.a < i.a",
+                                        "n.c = o.c",
+                                        "n.a = i.a AND n.c <> o.c"));
+        return random.oneOf(
+                        "i.a IN (SELECT n.a FROM %s)",
+                        "i.a NOT IN (SELECT n.a + 1 FROM %s)",
+                        "i.a <= (SELECT max(n.a) FROM %s)",
+                        "o.a = (SELECT min(n.a) FROM %s)",
+                        "EXISTS (SELECT FROM %s)",
+                        "NOT EXISTS (SELECT FROM %s)")
+                .formatted(rows);
     }
 
     private String antiJoin() {

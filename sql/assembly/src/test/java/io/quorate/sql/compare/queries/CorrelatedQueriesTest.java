@@ -19,6 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// [CorrelatedQueries] and [TimingQueries] give PostgreSQL's answers, and reach the plans that they
@@ -30,8 +31,16 @@ class CorrelatedQueriesTest {
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(150, 1_000));
     private static final long CRAMPED_ROW_BYTES = 1_500;
     private static final String MERGE = "Merge Append";
+
+    /// Patterns in the plans that have run.
     private static final List<String> STEPS =
-            List.of("for all rows", "Anti Join", "Presorted Key", MERGE);
+            List.of(
+                    "for all rows.*InitPlan",
+                    "for all rows.* on note",
+                    "for all rows.* on secured",
+                    "Anti Join",
+                    "Presorted Key",
+                    MERGE);
 
     @Test
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
@@ -68,8 +77,10 @@ class CorrelatedQueriesTest {
                                         new Planner(
                                                 statistics, EnumSet.allOf(PlannerRule.class))))) {
             Comparison comparison = new Comparison(postgres, quorate);
-            comparison.prepare("DROP TABLE IF EXISTS heap, keyed, pairs, indexed, nothing");
+            comparison.prepare(
+                    "DROP TABLE IF EXISTS heap, keyed, pairs, indexed, nothing, note, secured CASCADE");
             SampleTables.statements(seed).forEach(comparison::prepare);
+            CorrelatedQueries.DEFINITIONS.forEach(comparison::prepare);
             TimingQueries.DEFINITIONS.forEach(comparison::prepare);
             comparison.prepare("ANALYZE");
             for (int number = 0; number < QUERIES && !comparison.isFull(); number++) {
@@ -80,8 +91,13 @@ class CorrelatedQueriesTest {
                     comparison.compare(number, timed.sql(), timed.judge());
                 }
                 if (!reached.containsAll(STEPS)) {
-                    String plan = quorate.ask("EXPLAIN " + query.sql()).toString();
-                    STEPS.stream().filter(plan::contains).forEach(reached::add);
+                    String explain = query.sql().replaceFirst("SELECT", "EXPLAIN ANALYZE $0");
+                    if (quorate.ask(explain) instanceof Answer.Rows plan) {
+                        String text = String.join(" ", plan.rows());
+                        STEPS.stream()
+                                .filter(step -> Pattern.compile(step).matcher(text).find())
+                                .forEach(reached::add);
+                    }
                 }
             }
             return comparison.finish();

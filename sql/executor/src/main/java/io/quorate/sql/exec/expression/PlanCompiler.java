@@ -6,10 +6,12 @@ import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Batching;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Evaluators;
+import io.quorate.sql.exec.runtime.GroupedSubquery;
 import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.DistanceBound;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.LateGroupedPlan;
 import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Compiles every expression of a plan, including those of its subqueries and referential actions.
 public final class PlanCompiler {
     private final IdentityHashMap<Scalar, Evaluator> compiled = new IdentityHashMap<>(8);
+    private final IdentityHashMap<LateGroupedPlan, GroupedSubquery> grouped =
+            new IdentityHashMap<>(0);
 
     /// Foreign keys may form cycles.
     private final Set<TableKeys> visited = new HashSet<>();
@@ -87,25 +91,14 @@ public final class PlanCompiler {
         if (compiler.callsVolatileRoutine) {
             compiler.rowByRow.addAll(compiler.withRoutineCalls);
         }
-        return new Evaluators(
-                compiler.compiled,
+        return compiler.evaluators(
                 compiler.changesSettings ? new Batching() : compiler.batching,
-                compiler.callsVolatileRoutine,
-                compiler.hasVolatileExpression,
-                compiler.usesSessionState,
                 compiler.rowByRow.isEmpty() ? Set.of() : compiler.rowByRow);
     }
 
     /// The expressions of a table's constraints and referential actions.
     public static Evaluators compile(PlanNode.ChangedTable table) {
-        PlanCompiler compiler = new PlanCompiler().table(table);
-        return new Evaluators(
-                compiler.compiled,
-                new Batching(),
-                compiler.callsVolatileRoutine,
-                compiler.hasVolatileExpression,
-                compiler.usesSessionState,
-                Set.of());
+        return new PlanCompiler().table(table).evaluators(new Batching(), Set.of());
     }
 
     public static Evaluators compile(ConversionPlan conversion) {
@@ -113,25 +106,33 @@ public final class PlanCompiler {
         compiler.scalars(conversion.columns());
         compiler.generated(conversion.generated());
         compiler.checks(conversion.checks());
-        return new Evaluators(
-                compiler.compiled,
-                compiler.batching,
-                compiler.callsVolatileRoutine,
-                compiler.hasVolatileExpression,
-                compiler.usesSessionState,
-                Set.of());
+        return compiler.evaluators(compiler.batching, Set.of());
     }
 
     public static Evaluators compileGenerated(List<PlanNode.GeneratedColumn> columns) {
         PlanCompiler compiler = new PlanCompiler();
         compiler.generated(columns);
+        return compiler.evaluators(compiler.batching, Set.of());
+    }
+
+    private static Evaluators compileGrouped(GroupedPlan grouped) {
+        PlanCompiler compiler = new PlanCompiler();
+        compiler.node(grouped.plan());
+        compiler.workingTables.add(GroupedPlan.MATCHES);
+        compiler.node(grouped.rest());
+        compiler.scalars(grouped.keys());
+        return compiler.evaluators(compiler.batching, Set.of());
+    }
+
+    private Evaluators evaluators(Batching usedBatching, Set<PlanNode> usedRowByRow) {
         return new Evaluators(
-                compiler.compiled,
-                compiler.batching,
-                compiler.callsVolatileRoutine,
-                compiler.hasVolatileExpression,
-                compiler.usesSessionState,
-                Set.of());
+                compiled,
+                grouped,
+                usedBatching,
+                callsVolatileRoutine,
+                hasVolatileExpression,
+                usesSessionState,
+                usedRowByRow);
     }
 
     private void node(PlanNode node) {
@@ -426,16 +427,9 @@ public final class PlanCompiler {
         return this;
     }
 
-    private PlanCompiler grouped(@Nullable GroupedPlan grouped) {
-        if (grouped == null) {
-            return this;
+    private void grouped(@Nullable LateGroupedPlan late) {
+        if (late != null) {
+            grouped.put(late, new GroupedSubquery(late, PlanCompiler::compileGrouped));
         }
-        node(grouped.plan());
-        int routineCallsBefore = routineCalls;
-        workingTables.add(GroupedPlan.MATCHES);
-        node(grouped.rest());
-        // The subquery is not volatile, so its matches hide no such call.
-        routineCalls = routineCallsBefore;
-        return scalars(grouped.keys());
     }
 }

@@ -17,7 +17,7 @@ import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
-import io.quorate.sql.plan.GroupedPlan;
+import io.quorate.sql.plan.LateGroupedPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Subplan;
 import io.quorate.sql.type.SqlArray;
@@ -62,7 +62,7 @@ final class SubqueryEvaluator implements Evaluator {
 
     private final Subquery subquery;
     private final PlanNode plan;
-    private final @Nullable GroupedPlan grouped;
+    private final @Nullable LateGroupedPlan grouped;
     private final Evaluator[] left;
     private final Evaluator[] arguments;
     private final Object cacheKey;

@@ -71,7 +71,15 @@ public final class PlanKeys {
                 }
             }
         }
-        evaluators = new Evaluators(compiled, new Batching(), false, false, false, Set.of());
+        evaluators =
+                new Evaluators(
+                        compiled,
+                        new IdentityHashMap<>(0),
+                        new Batching(),
+                        false,
+                        false,
+                        false,
+                        Set.of());
     }
 
     public static PlanKeys of(PhysicalPlan plan) {

@@ -3,6 +3,7 @@ package io.quorate.sql.exec.runtime;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,19 @@ public final class Batching {
             new IdentityHashMap<>(0);
 
     private final Set<PlanNode> lazy = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
+    /// Returns the batching of this plan and another together.
+    Batching with(Batching other) {
+        Batching both = new Batching();
+        for (Batching each : List.of(other, this)) {
+            both.locksAhead.addAll(each.locksAhead);
+            both.lookingAhead.putAll(each.lookingAhead);
+            both.splitScans.putAll(each.splitScans);
+            both.sequenceColumns.putAll(each.sequenceColumns);
+            both.lazy.addAll(each.lazy);
+        }
+        return both;
+    }
 
     /// Marks the nodes that only carry the rows of a change to its writer, from the change's input
     /// down. Each reads values by column references alone.

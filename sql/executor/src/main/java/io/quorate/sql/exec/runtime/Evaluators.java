@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.runtime;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.plan.LateGroupedPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import java.util.IdentityHashMap;
@@ -9,15 +10,17 @@ import java.util.Set;
 /// The compiled forms of a plan's expressions. Immutable, and shared by all runs of the plan.
 public final class Evaluators {
     private final IdentityHashMap<Scalar, Evaluator> compiled;
+    private final IdentityHashMap<LateGroupedPlan, GroupedSubquery> grouped;
     private final Batching batching;
     private final boolean callsVolatileRoutine;
     private final boolean callsVolatileFunction;
     private final boolean usesSessionState;
     private final Set<PlanNode> rowByRow;
 
-    /// @param compiled must not be changed afterwards, nor `batching`
+    /// @param compiled must not be changed afterwards, nor `grouped` or `batching`
     public Evaluators(
             IdentityHashMap<Scalar, Evaluator> compiled,
+            IdentityHashMap<LateGroupedPlan, GroupedSubquery> grouped,
             Batching batching,
             boolean callsVolatileRoutine,
             boolean callsVolatileFunction,
@@ -29,6 +32,7 @@ public final class Evaluators {
         this.callsVolatileRoutine = callsVolatileRoutine;
         this.batching = batching;
         this.compiled = compiled;
+        this.grouped = grouped;
     }
 
     public boolean callsVolatileRoutine() {
@@ -56,15 +60,36 @@ public final class Evaluators {
 
     /// A copy that also has the expressions of another plan, which are not batched.
     Evaluators with(Evaluators other) {
-        IdentityHashMap<Scalar, Evaluator> both = new IdentityHashMap<>(other.compiled);
-        both.putAll(compiled);
+        return with(other, batching);
+    }
+
+    /// A copy that also has the expressions and the batching of another plan. That plan stays
+    /// unbatched beside a volatile function, which may change what its later rows read.
+    Evaluators withBatched(Evaluators other) {
+        return with(other, callsVolatileFunction ? batching : batching.with(other.batching));
+    }
+
+    private Evaluators with(Evaluators other, Batching ofBoth) {
         return new Evaluators(
-                both,
-                batching,
+                union(compiled, other.compiled),
+                union(grouped, other.grouped),
+                ofBoth,
                 callsVolatileRoutine || other.callsVolatileRoutine,
                 callsVolatileFunction || other.callsVolatileFunction,
                 usesSessionState || other.usesSessionState,
                 rowByRow);
+    }
+
+    /// Returns the entries of two maps. Those of the first win.
+    private static <K, V> IdentityHashMap<K, V> union(
+            IdentityHashMap<K, V> first, IdentityHashMap<K, V> second) {
+        IdentityHashMap<K, V> both = new IdentityHashMap<>(second);
+        both.putAll(first);
+        return both;
+    }
+
+    GroupedSubquery of(LateGroupedPlan late) {
+        return Check.present(grouped.get(late), "a plan's subqueries are compiled before it runs");
     }
 
     Evaluator of(Scalar scalar) {

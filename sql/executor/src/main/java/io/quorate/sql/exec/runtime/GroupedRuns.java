@@ -6,156 +6,202 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.plan.GroupedPlan;
+import io.quorate.sql.plan.LateGroupedPlan;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.type.SqlType;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the invocations of a correlated subquery that has a [GroupedPlan].
+/// Runs the invocations of a correlated subquery that can have a [GroupedPlan].
 ///
 /// How many arguments a subquery will see is often not known before the last one. So it runs for
 /// single arguments until that has cost as much as all would, and then computes those. That is at
-/// most twice the work of the better way (the ski rental problem).
+/// most twice the work of the better way (the ski rental problem). Planning is such a cost too.
+///
+/// One argument may have more matches than an index needs to read for it. So the matches are used
+/// only while they have cost no more than single runs would have.
 public final class GroupedRuns implements Frame.Resource {
+    /// What making the plan for all rows costs, in rows read.
+    private static final double PLANNING_COST = 1_000;
+
+    /// The keys of each single run that do not count towards the switch. A run that finds its rows
+    /// by an index reads about as many, with those that are prefetched.
+    private static final long FREE_KEYS = 16;
+
     /// The matches of one invocation's keys, as a common table.
     public interface Matches {
         RowSource read();
     }
 
-    private final PlanNode single;
-    private final GroupedPlan grouped;
-    private final Frame home;
-    private final SqlType[] types;
-    private @Nullable MatchTable matches;
-
-    /// Whether all further invocations run in the same way.
-    private boolean isDecided;
-
-    private long runs;
-    private long keysRead;
-
-    /// Identifies the runs in a frame without hashing the plan.
-    private record Key(GroupedPlan grouped) {
-        @Override
-        @SuppressWarnings("ReferenceEquality")
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Key that && grouped == that.grouped;
-        }
-
-        @Override
-        public int hashCode() {
-            return System.identityHashCode(grouped);
-        }
+    /// The invocations that have run in one way, and the keys or matches that they have read.
+    private static final class Work {
+        private long runs;
+        private long reads;
     }
 
+    /// The result of the plan for all rows.
+    private record Computed(GroupedPlan plan, SqlType[] types, MatchTable matches) {}
+
+    private final PlanNode single;
+    private final GroupedSubquery subquery;
+    private final LateGroupedPlan late;
+    private final Frame home;
+    private final Work singly = new Work();
+    private final Work fromMatches = new Work();
+    private @Nullable Computed computed;
+
+    /// Whether the plan for all rows has run, or never will.
+    private boolean isDecided;
+
     /// @param home has the common tables that the subquery reads
-    private GroupedRuns(PlanNode single, GroupedPlan grouped, Frame home) {
+    private GroupedRuns(PlanNode single, GroupedSubquery subquery, Frame home) {
         this.single = single;
-        this.grouped = grouped;
+        this.subquery = subquery;
         this.home = home;
-        types = GroupKey.types(grouped.keyTypes());
+        late = subquery.late();
 
         // SERIALIZABLE would conflict with every writer of the tables.
-        isDecided = grouped.replacesSearch() && home.context().statement().validatesReads();
+        isDecided = late.replacesSearch() && home.context().statement().validatesReads();
     }
 
     /// Returns the operator that computes the subquery for the arguments of an invocation.
     ///
     /// @param single the plan for one set of arguments
-    /// @param grouped null if the subquery has no other plan
+    /// @param late null if the subquery has no other plan
     public static Operator operator(
-            PlanNode single, @Nullable GroupedPlan grouped, Frame invocation) {
-        if (grouped == null) {
+            PlanNode single, @Nullable LateGroupedPlan late, Frame invocation) {
+        if (late == null) {
             return invocation.operator(single);
         }
-        Frame home =
-                invocation.innermostWith(
-                        grouped.outerTables().stream().map(CommonTable.Key::new).toList());
+        GroupedSubquery subquery = invocation.run().evaluators().of(late);
+        Frame home = invocation.innermostWith(subquery.outerTables());
         return home.keptWhileValid(
-                        new Key(grouped), invocation, () -> new GroupedRuns(single, grouped, home))
+                        subquery, invocation, () -> new GroupedRuns(single, subquery, home))
                 .next(invocation);
     }
 
     private Operator next(Frame invocation) {
-        if (!isDecided
-                && (runs++ >= grouped.worthwhileRuns() || keysRead >= grouped.worthwhileKeys())
-                && tryCompleteOuterTables()) {
-            isDecided = true;
-            matches = tryCompute();
+        if (!isDecided && hasSpent(PLANNING_COST, PLANNING_COST)) {
+            trySwitch();
         }
-        MatchTable table = matches;
-        GroupKey key = table == null ? null : keyOf(invocation);
-        if (table == null || key == null) {
-            Operator operator = invocation.operator(single);
-            return isDecided ? operator : new Counted(operator);
+        Computed all = computed;
+        GroupKey key = all == null || !matchesPay() ? null : keyOf(all, invocation);
+        if (all == null || key == null) {
+            return new Counted(invocation.operator(single), singly);
         }
         Matches found =
-                grouped.calls().isEmpty()
-                        ? () -> table.read(key)
-                        : () -> aggregates(table.read(key), invocation);
+                all.plan().calls().isEmpty()
+                        ? () -> counted(all.matches().read(key))
+                        : () -> aggregates(all.plan(), all.matches().read(key), invocation);
         invocation.put(new CommonTable.Key(GroupedPlan.MATCHES), found);
-        return invocation.operator(grouped.rest());
+        return new Counted(invocation.operator(all.plan().rest()), fromMatches);
+    }
+
+    /// Whether the single runs have reached an estimated cost or a count of keys.
+    private boolean hasSpent(double cost, double keys) {
+        return (late.runCost() > 0 && singly.runs * late.runCost() >= cost)
+                || singly.reads - singly.runs * FREE_KEYS >= keys;
+    }
+
+    /// Whether the runs from matches have read no more than single runs would have for all
+    /// invocations so far.
+    private boolean matchesPay() {
+        double keysOfRun = Math.max(late.runKeys(), (double) singly.reads / singly.runs);
+        return fromMatches.reads <= keysOfRun * (singly.runs + fromMatches.runs);
+    }
+
+    /// Computes the matches of all arguments, if the single runs have cost as much. After an error
+    /// that other rows could have avoided, all runs stay single. They raise it again if they reach
+    /// it.
+    private void trySwitch() {
+        try {
+            GroupedPlan plan = subquery.planFor(home);
+            // Within half a run, the next single run would exceed the cost.
+            if (hasSpent(plan.cost() - late.runCost() / 2, plan.keysRead() / 2)
+                    && tryCompleteOuterTables()) {
+                isDecided = true;
+                computed = compute(plan);
+            }
+        } catch (QuorateException failure) {
+            requireErrorOfValues(failure);
+            isDecided = true;
+        }
     }
 
     /// Completes the WITH queries around the subquery, which the plan for all rows reads whole.
     /// Returns false if one stays incomplete.
     private boolean tryCompleteOuterTables() {
-        try {
-            return grouped.outerTables().stream()
-                    .map(id -> home.find(new CommonTable.Key(id)))
-                    .noneMatch(found -> found instanceof CommonTable table && !table.tryComplete());
-        } catch (QuorateException failure) {
-            // The table raises the error again if a single run reads that far.
-            requireErrorOfValues(failure);
-            isDecided = true;
-            return false;
-        }
+        return subquery.outerTables().stream()
+                .map(home::find)
+                .noneMatch(found -> found instanceof CommonTable table && !table.tryComplete());
     }
 
     /// Returns null if a key cannot be computed. Another condition may protect it in a single run.
-    private @Nullable GroupKey keyOf(Frame invocation) {
+    private static @Nullable GroupKey keyOf(Computed all, Frame invocation) {
         try {
-            Evaluator[] keys = invocation.evaluators(grouped.keys());
-            return new GroupKey(types, Evaluator.all(keys, invocation, Evaluator.NO_ROW));
+            Evaluator[] keys = invocation.evaluators(all.plan().keys());
+            return new GroupKey(all.types(), Evaluator.all(keys, invocation, Evaluator.NO_ROW));
         } catch (QuorateException failure) {
             requireErrorOfValues(failure);
             return null;
         }
     }
 
+    /// Counts the matches that a run reads in place of a search. A scan would read them all too.
+    private RowSource counted(RowSource found) {
+        if (!late.replacesSearch()) {
+            return found;
+        }
+        return new RowSource() {
+            @Override
+            public @Nullable Object @Nullable [] next() {
+                fromMatches.reads++;
+                return found.next();
+            }
+
+            @Override
+            public void close() {
+                found.close();
+            }
+        };
+    }
+
     /// Returns the one match of a key, or else the aggregates of no rows.
-    private RowSource aggregates(RowSource found, Frame invocation) {
+    private static RowSource aggregates(GroupedPlan plan, RowSource found, Frame invocation) {
         try (found) {
             @Nullable Object[] row = found.next();
             return new HeldRows.ListSource(
-                    Collections.singletonList(row != null ? row : withoutRows(invocation)));
+                    Collections.singletonList(row != null ? row : withoutRows(plan, invocation)));
         }
     }
 
-    private @Nullable Object[] withoutRows(Frame invocation) {
-        return grouped.calls().stream()
+    private static @Nullable Object[] withoutRows(GroupedPlan plan, Frame invocation) {
+        return plan.calls().stream()
                 .map(call -> call.resolved().newAccumulator(invocation.call()).result())
                 .toArray();
     }
 
-    /// Returns null if one of the matches cannot be computed, which the subquery may never ask for, or
-    /// if they find no room.
-    private @Nullable MatchTable tryCompute() {
+    private Computed compute(GroupedPlan plan) {
+        Meter meter = home.context().meter();
+        if (meter != null) {
+            meter.switched(late, plan);
+        }
+        SqlType[] types = GroupKey.types(plan.keyTypes());
         MatchTable all = new MatchTable(types, home.run().workspace());
         try {
-            fill(all);
+            fill(all, plan);
             all.finish();
-            return all;
+            return new Computed(plan, types, all);
         } catch (QuorateException failure) {
             all.close();
-            requireErrorOfValues(failure);
-            return null;
+            throw failure;
         }
     }
 
-    private void fill(MatchTable all) {
+    private void fill(MatchTable all, GroupedPlan plan) {
         Frame frame = home.invoke(Evaluator.NO_ROW);
-        Operator operator = frame.operator(grouped.plan());
+        Operator operator = frame.operator(plan.plan());
         try {
             operator.open();
             for (@Nullable Object[] row = operator.next(); row != null; row = operator.next()) {
@@ -176,19 +222,20 @@ public final class GroupedRuns implements Frame.Resource {
 
     @Override
     public void close() {
-        if (matches != null) {
-            matches.close();
+        if (computed != null) {
+            computed.matches().close();
         }
     }
 
-    /// Counts the keys that a single run reads.
-    private final class Counted implements Operator {
+    /// Counts a run and its keys, without those that its caller reads between two rows.
+    private static final class Counted implements Operator {
         private final Operator run;
-        private final Trace trace = Trace.current();
-        private final long keysBefore = trace.keysRead();
+        private final Work work;
 
-        Counted(Operator run) {
+        Counted(Operator run, Work work) {
             this.run = run;
+            this.work = work;
+            work.runs++;
         }
 
         @Override
@@ -198,18 +245,28 @@ public final class GroupedRuns implements Frame.Resource {
 
         @Override
         public void open() {
+            long before = keysRead();
             run.open();
+            work.reads += keysRead() - before;
         }
 
         @Override
         public @Nullable Object @Nullable [] next() {
-            return run.next();
+            long before = keysRead();
+            @Nullable Object[] row = run.next();
+            work.reads += keysRead() - before;
+            return row;
         }
 
         @Override
         public void close() {
+            long before = keysRead();
             run.close();
-            keysRead += trace.keysRead() - keysBefore;
+            work.reads += keysRead() - before;
+        }
+
+        private static long keysRead() {
+            return Trace.current().keysRead();
         }
     }
 }

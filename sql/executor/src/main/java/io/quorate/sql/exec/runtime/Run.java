@@ -69,6 +69,11 @@ public final class Run {
         evaluators = evaluators.with(more);
     }
 
+    /// Adds the expressions and the batching of a subquery's plan for all rows.
+    void addBatched(Evaluators more) {
+        evaluators = evaluators.withBatched(more);
+    }
+
     Evaluators evaluators() {
         return evaluators;
     }

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.plan.DistanceBound;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.LateGroupedPlan;
 import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
@@ -30,23 +31,27 @@ import org.jspecify.annotations.Nullable;
 final class Explainer {
     private final boolean verbose;
     private final ExprText.Constants constants;
+    private final @Nullable Meter meter;
     private final Set<PlanNode> shownSubplans = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Expr.Subquery, String> subqueryNames = new LinkedHashMap<>();
     // Of the step that is being described.
     private List<PlanStep.Detail> lines = new ArrayList<>();
 
-    private Explainer(boolean verbose, ExprText.Constants constants) {
+    private Explainer(boolean verbose, ExprText.Constants constants, @Nullable Meter meter) {
+        this.meter = meter;
         this.constants = constants;
         this.verbose = verbose;
     }
 
     /// @param verbose whether the columns of each step are told
-    static PlanStep explain(PlanNode root, boolean verbose, ObjectNames names) {
-        return new Explainer(verbose, new ExprText.Constants(false, names)).step(root, "");
+    /// @param meter of the run that was measured, if one was
+    static PlanStep explain(
+            PlanNode root, boolean verbose, @Nullable Meter meter, ObjectNames names) {
+        return new Explainer(verbose, new ExprText.Constants(false, names), meter).step(root, "");
     }
 
     static PlanStep withoutConstants(PlanNode root) {
-        return new Explainer(false, ExprText.Constants.HIDDEN).step(root, "");
+        return new Explainer(false, ExprText.Constants.HIDDEN, null).step(root, "");
     }
 
     private PlanStep step(PlanNode node, String label) {
@@ -63,8 +68,8 @@ final class Explainer {
         for (PlanNode input : node.inputs()) {
             steps.add(step(input, ""));
         }
-        if (node instanceof PlanNode.LateralJoin join && join.grouped() != null) {
-            steps.add(step(join.grouped().plan(), "Lateral" + PlanStep.FOR_ALL_ROWS));
+        if (node instanceof PlanNode.LateralJoin join) {
+            addGrouped(join.grouped(), "Lateral", steps);
         }
         if (node instanceof PlanNode.With with) {
             with.tables().forEach(table -> steps.add(step(table.plan(), "CTE " + table.name())));
@@ -75,12 +80,17 @@ final class Explainer {
             }
             String name = nameOf(subplan.subquery(), subplan.isIndependent());
             steps.add(step(subplan.plan(), name));
-            GroupedPlan grouped = subplan.grouped();
-            if (grouped != null) {
-                steps.add(step(grouped.plan(), name + PlanStep.FOR_ALL_ROWS));
-            }
+            addGrouped(subplan.grouped(), name, steps);
         }
         return new PlanStep(label, node, details, steps, Estimate.of(node, steps));
+    }
+
+    /// Adds the plan for all rows of a subquery, if the measured run has switched to it.
+    private void addGrouped(@Nullable LateGroupedPlan late, String name, List<PlanStep> steps) {
+        GroupedPlan grouped = meter == null || late == null ? null : meter.groupedPlanOf(late);
+        if (grouped != null) {
+            steps.add(step(grouped.plan(), name + PlanStep.FOR_ALL_ROWS));
+        }
     }
 
     /// A projection that only passes columns on is left out, as PostgreSQL has none.

@@ -1,5 +1,7 @@
 package io.quorate.sql.plan.explain;
 
+import io.quorate.sql.plan.GroupedPlan;
+import io.quorate.sql.plan.LateGroupedPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.txn.internal.Transaction.Effort;
 import java.util.IdentityHashMap;
@@ -99,6 +101,7 @@ public final class Meter {
 
     private final LongSupplier clock;
     private final Map<PlanNode, Count> counts = new IdentityHashMap<>();
+    private final Map<LateGroupedPlan, GroupedPlan> groupedPlans = new IdentityHashMap<>(0);
     private long keysRead;
     private boolean hasStages;
 
@@ -127,6 +130,16 @@ public final class Meter {
     /// Of a step that never ran: all zero.
     public Count of(PlanNode node) {
         return counts.computeIfAbsent(node, _ -> new Count());
+    }
+
+    /// Notes that a subquery has switched to its plan for all rows.
+    public void switched(LateGroupedPlan subquery, GroupedPlan plan) {
+        groupedPlans.put(subquery, plan);
+    }
+
+    /// Returns the plan for all rows to which a subquery has switched; null if it has not.
+    @Nullable GroupedPlan groupedPlanOf(LateGroupedPlan subquery) {
+        return groupedPlans.get(subquery);
     }
 
     /// A step was carried out by regions.

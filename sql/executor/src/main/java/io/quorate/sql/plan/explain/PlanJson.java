@@ -27,7 +27,7 @@ public final class PlanJson {
     /// The object of the plan's root, for [#document].
     public static String steps(
             PhysicalPlan plan, PlanPrinter.Style style, @Nullable Meter meter, ObjectNames names) {
-        PlanStep root = Explainer.explain(plan.root(), style.verbose(), names);
+        PlanStep root = Explainer.explain(plan.root(), style.verbose(), meter, names);
         StringBuilder out = new StringBuilder();
         write(new PlanJson(style, meter).step(root, ""), 2, out);
         return out.toString();

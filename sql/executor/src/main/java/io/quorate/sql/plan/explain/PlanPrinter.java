@@ -30,7 +30,7 @@ public final class PlanPrinter {
     public static List<String> text(
             PhysicalPlan plan, Style style, @Nullable Meter meter, ObjectNames names) {
         PlanPrinter printer = new PlanPrinter(style, meter);
-        printer.step(Explainer.explain(plan.root(), style.verbose(), names), 0, true);
+        printer.step(Explainer.explain(plan.root(), style.verbose(), meter, names), 0, true);
         return List.copyOf(printer.lines);
     }
 

@@ -16,6 +16,7 @@ import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,38 +30,72 @@ import org.jspecify.annotations.Nullable;
 /// @param rest reads the matches as the common table [GroupedPlan#MATCHES]
 public record GroupedQuery(
         Rel all, List<Expr> keys, List<SqlType> keyTypes, List<AggregateCall> calls, Rel rest) {
-    /// Returns null for a subquery of another form. One with subqueries is left alone, because each
-    /// level would plan the levels below it again.
+    /// Returns null for a subquery that is volatile, or not correlated by equalities.
     ///
     /// @param testsExistence whether only the presence of a row matters
     public static @Nullable GroupedQuery of(Rel query, boolean testsExistence) {
-        return Rels.isVolatile(query) || hasSubqueries(query)
-                ? null
-                : divide(query, testsExistence);
+        return Rels.isVolatile(query) ? null : divide(query, testsExistence);
     }
 
-    /// Whether this form can beat the plan for one set of arguments. Aggregates always can. Other
-    /// forms would hold rows that an index or a system view finds as quickly.
+    /// Whether `all` would call a routine for a row that no argument asks for, which the routine
+    /// could show. A policy does not count where single runs test it for the whole table too.
     ///
-    /// No routine may get a row that no argument asks for. Only a policy may, where a single
-    /// aggregate would test it for the whole table too.
-    public boolean improves(PlanNode single) {
-        boolean readsAll = !calls.isEmpty() && !searches(single);
-        boolean[] runsAhead = new boolean[1];
+    /// @param singleSearches whether single runs find their rows by their arguments
+    public boolean runsRoutineAhead(boolean singleSearches) {
+        return runsRoutineByRow(all, singleSearches);
+    }
+
+    private static boolean runsRoutineByRow(Rel rel, boolean withPolicies) {
+        if (rel instanceof Rel.SecuredScan && !withPolicies) {
+            return false;
+        }
+        return hasUserAggregate(rel)
+                || Rels.expressions(rel).stream()
+                        .anyMatch(each ->
+                                callsRoutineByRow(each) || (needsMatch(each) && hidesRoutine(each)))
+                || (rel instanceof Rel.Lateral lateral && feedsRoutine(lateral.right()))
+                || rel.inputs().stream().anyMatch(input -> runsRoutineByRow(input, withPolicies));
+    }
+
+    /// Whether an expression is computed only for the rows that an argument asks for. It passes the
+    /// row to a routine, or to a subquery, which may cost far more than reading the row.
+    private static boolean needsMatch(Expr expr) {
+        return callsRoutineByRow(expr)
+                || Exprs.any(
+                        expr,
+                        each ->
+                                each instanceof Expr.Subquery subquery
+                                        && !Slots.of(subquery.arguments()).isEmpty());
+    }
+
+    /// Whether a subquery in an expression passes its arguments or rows to a routine.
+    private static boolean hidesRoutine(Expr expr) {
+        return Exprs.any(
+                expr,
+                each -> each instanceof Expr.Subquery subquery && feedsRoutine(subquery.query()));
+    }
+
+    /// Whether the arguments or rows of a query decide how it calls a routine.
+    private static boolean feedsRoutine(Rel query) {
+        Predicate<Expr> varies = each -> isCorrelated(each) || !Exprs.slots(each).isEmpty();
+        boolean[] found = new boolean[1];
         Rels.walk(
-                readsAll ? all.inputs().getFirst() : all,
-                each ->
-                        runsAhead[0] |=
-                                !(readsAll && each instanceof Rel.SecuredScan)
-                                        && (hasUserAggregate(each)
-                                                || Rels.expressions(each).stream()
-                                                        .anyMatch(
-                                                                GroupedQuery::callsRoutineByRow)));
-        return !runsAhead[0] && (!calls.isEmpty() || !searches(single));
+                query,
+                rel ->
+                        found[0] |=
+                                hasUserAggregate(rel)
+                                        || Rels.expressions(rel).stream()
+                                                .anyMatch(each -> decidesCall(each, varies)));
+        return found[0];
     }
 
     /// Whether the row decides the arguments of a routine, or whether the routine is called.
     private static boolean callsRoutineByRow(Expr expr) {
+        return decidesCall(expr, each -> !Exprs.slots(each).isEmpty());
+    }
+
+    /// Whether the call of a routine, or a choice between such calls, varies.
+    private static boolean decidesCall(Expr expr, Predicate<Expr> varies) {
         return Exprs.any(
                 expr,
                 each ->
@@ -69,7 +104,7 @@ public record GroupedQuery(
                                             Exprs.callsRoutine(each);
                                     default -> Exprs.callsItself(each, Callee::runsStatements);
                                 }
-                                && !Exprs.slots(each).isEmpty());
+                                && varies.test(each));
     }
 
     private static boolean hasUserAggregate(Rel rel) {
@@ -87,16 +122,6 @@ public record GroupedQuery(
         };
     }
 
-    private static boolean hasSubqueries(Rel rel) {
-        boolean[] found = new boolean[1];
-        Rels.walk(
-                rel,
-                each ->
-                        found[0] |=
-                                Rels.expressions(each).stream().anyMatch(Exprs::containsSubquery));
-        return found[0];
-    }
-
     /// Descends to the projection or aggregate that reads the correlated filter.
     private static @Nullable GroupedQuery divide(Rel rel, boolean testsExistence) {
         if (rel.inputs().size() != 1 || rel instanceof Rel.Lateral || rel instanceof Rel.With) {
@@ -107,8 +132,8 @@ public record GroupedQuery(
         if (isReader
                 && input instanceof Rel.Filter filter
                 && filter.input() instanceof Rel.Project view
-                && view.expressions().stream().anyMatch(GroupedQuery::callsRoutineByRow)) {
-            // The routines in the columns of a view move to the reader, which sees only matches.
+                && view.expressions().stream().anyMatch(GroupedQuery::needsMatch)) {
+            // Such columns of a view move to the reader, which sees only matches.
             UnaryOperator<Expr> inlined = expr -> Exprs.replaceColumns(expr, view.expressions());
             Rel rows = new Rel.Filter(view.input(), inlined.apply(filter.condition()));
             return divide(rel.mapExpressions(inlined).withInputs(List.of(rows)), testsExistence);
@@ -163,20 +188,19 @@ public record GroupedQuery(
                 conjuncts.addAll(0, Exprs.conjuncts(join.condition()));
                 input = new Rel.Join(JoinKind.INNER, join.left(), join.right(), Expr.Constant.TRUE);
             }
-            // A routine may guard the conjuncts that can fail, and any conjunct may guard a
-            // routine.
+            // A conjunct that waits for its match may guard those that can fail, and any conjunct
+            // may guard a routine.
             boolean hasGuard =
-                    conjuncts.stream()
-                            .anyMatch(each -> !isCorrelated(each) && callsRoutineByRow(each));
+                    conjuncts.stream().anyMatch(each -> !isCorrelated(each) && needsMatch(each));
             boolean isAlone = conjuncts.stream().filter(Correlation::needsArguments).count() == 1;
             for (Expr conjunct : conjuncts) {
                 if (!isCorrelated(conjunct)) {
-                    ((hasGuard && GuardedConditions.mayFail(conjunct))
-                                            || callsRoutineByRow(conjunct)
+                    ((hasGuard && GuardedConditions.mayFail(conjunct)) || needsMatch(conjunct)
                                     ? others
                                     : uncorrelated)
                             .add(conjunct);
-                } else if ((!isAlone && Exprs.callsRoutine(conjunct)) || !addKey(conjunct)) {
+                } else if ((!isAlone && (Exprs.callsRoutine(conjunct) || hidesRoutine(conjunct)))
+                        || !addKey(conjunct)) {
                     others.add(conjunct);
                 }
             }
@@ -185,12 +209,14 @@ public record GroupedQuery(
 
         /// Whether a condition cannot be tested before the arguments are known.
         private static boolean needsArguments(Expr condition) {
-            return isCorrelated(condition) || callsRoutineByRow(condition);
+            return isCorrelated(condition) || needsMatch(condition);
         }
 
         static @Nullable Correlation of(Rel filtered) {
             Correlation found = new Correlation(filtered);
-            return found.keys.isEmpty() || Rels.isCorrelated(found.rows) ? null : found;
+            // Under keys that read no column, each run would go through all rows again.
+            boolean spares = found.others.isEmpty() || !Slots.of(found.groups).isEmpty();
+            return found.keys.isEmpty() || !spares || Rels.isCorrelated(found.rows) ? null : found;
         }
 
         /// Takes an equality between a value of the row and one of the arguments.
@@ -239,7 +265,7 @@ public record GroupedQuery(
                     && !aggregate.calls().isEmpty()
                     && !hasUserAggregate(aggregate)
                     && Rels.expressions(aggregate).stream()
-                            .noneMatch(each -> isCorrelated(each) || Exprs.callsRoutine(each));
+                            .noneMatch(each -> needsArguments(each) || Exprs.callsRoutine(each));
         }
 
         /// Holds the columns that the reader and the other conditions need.

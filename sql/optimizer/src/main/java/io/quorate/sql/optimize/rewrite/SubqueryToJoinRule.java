@@ -11,9 +11,11 @@ import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.optimize.normalize.ConstantFolding;
 import io.quorate.sql.optimize.normalize.EmptyJoins;
+import io.quorate.sql.optimize.rel.AlgebraRel;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.NodeRule;
 import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
@@ -54,7 +56,8 @@ final class SubqueryToJoinRule extends NodeRule<LogicalFilter> {
     private @Nullable RelNode join(RelNode input, Expr conjunct) {
         boolean negated = conjunct instanceof Expr.Not;
         if (!((negated ? conjunct.children().getFirst() : conjunct) instanceof Subquery subquery)
-                || !isJoin(subquery, negated)) {
+                || !isJoin(subquery, negated)
+                || (subquery.kind() == SubqueryKind.EXISTS && readsMatches(input))) {
             return null;
         }
         Decorrelation.Parts parts =
@@ -82,6 +85,14 @@ final class SubqueryToJoinRule extends NodeRule<LogicalFilter> {
         }
         return decorrelation.join(
                 negated ? JoinKind.ANTI : JoinKind.SEMI, input, parts.relation(), conjuncts);
+    }
+
+    /// Whether it reads the matches of a [GroupedQuery]. A join would read its other side again for
+    /// each key, whereas a subquery can run once for all of them.
+    private static boolean readsMatches(RelNode input) {
+        return Nodes.logical(input) instanceof AlgebraRel rel
+                && rel.operator() instanceof Rel.CommonScan scan
+                && scan.id() == GroupedPlan.MATCHES;
     }
 
     /// An uncorrelated EXISTS runs only once as it is.
