@@ -15,6 +15,7 @@ import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
+import io.quorate.common.limit.Permits;
 import io.quorate.common.trace.Step;
 import io.quorate.region.admission.WriteAdmission;
 import io.quorate.region.admission.WriteCost;
@@ -71,6 +72,9 @@ public final class RegionRouter implements RegionClient {
     /// try at a node that died leaves time for another one.
     private static final long TRY_NANOS = 2_000_000_000L;
 
+    /// A declined read waits for a permit this long before it checks that it is still wanted.
+    private static final long PERMIT_WAIT_NANOS = 10_000_000_000L;
+
     /// A follower that needs longer to catch up leaves the read to the leader.
     private static final long FOLLOWER_NANOS = 500_000_000L;
 
@@ -89,7 +93,7 @@ public final class RegionRouter implements RegionClient {
     private final Env env;
     private final @Nullable LocalRegions local;
     private final RouteCache cache = new RouteCache();
-    private final LargeReplies largeReplies = new LargeReplies();
+    private final LargeReplies largeReplies;
     private final RegionFinder finder;
     private final Supplier<List<NodeId>> nodes;
     private final @Nullable PreSplitter preSplitter;
@@ -109,6 +113,7 @@ public final class RegionRouter implements RegionClient {
             KeyGroups groups) {
         this.env = env;
         this.local = local;
+        largeReplies = new LargeReplies(env);
         this.nodes = nodes;
         finder =
                 new RegionFinder(
@@ -596,18 +601,32 @@ public final class RegionRouter implements RegionClient {
             if (!LargeReplies.concerns(call.request())) {
                 return judge(route, target, call(target, call));
             }
-            if (largeReplies.tryAcquire(isReplyLarge)) {
+            if (largeReplies.tryAcquireEarly()) {
                 try {
                     return judge(route, target, call(target, call));
                 } finally {
-                    largeReplies.release();
+                    largeReplies.releaseEarly();
                 }
             }
-            if (isReplyLarge) {
-                backoff.restartTimeout();
+            return isReplyLarge
+                    ? callWithPermit(route, target, call)
+                    : judge(route, target, call(target, call.decliningLargeReply()));
+        }
+
+        /// Repeats a declined read in its turn. The wait does not count against the timeout, since
+        /// the region works.
+        private Next callWithPermit(RegionLocation route, NodeId target, RegionCall call) {
+            Permits permits = largeReplies.queued();
+            boolean hasPermit = permits.acquire(false, PERMIT_WAIT_NANOS);
+            backoff.restartTimeout();
+            if (!hasPermit) {
                 return new Next.TryLater();
             }
-            return judge(route, target, call(target, call.decliningLargeReply()));
+            try {
+                return judge(route, target, call(target, call));
+            } finally {
+                permits.release();
+            }
         }
 
         private Next judge(RegionLocation route, NodeId target, CallResult<RegionReply> result) {

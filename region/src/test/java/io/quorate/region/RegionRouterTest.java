@@ -23,9 +23,12 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.codec.CommitNotice;
+import io.quorate.region.internal.LargeReplies;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -94,6 +97,44 @@ class RegionRouterTest {
         }
     }
 
+    @Test
+    void readsOfLargeValuesEndInTheOrderOfTheirArrival() {
+        try (SimWorld world = new SimWorld(1)) {
+            world.machine(NODE).start();
+            Env env = world.machine(NODE).env();
+            Replying region =
+                    new Replying(call -> {
+                        if (call.declinesLargeReply()) {
+                            return LargeReplies.DECLINED;
+                        }
+                        env.tasks().sleepNanos(200_000_000L);
+                        return new RegionReply.Values(null, List.of(KEY));
+                    });
+            RegionRouter router = new RegionRouter(env, region, () -> List.of(NODE));
+            List<Integer> answered = new ArrayList<>();
+            for (int i = 0; i < 30; i++) {
+                int reader = i;
+                env.tasks()
+                        .start(
+                                "reader",
+                                () -> {
+                                    // The last ones wait for longer than this timeout.
+                                    if (router.send(KEY, 1_000_000_000L, RegionRouterTest::get)
+                                            instanceof SendResult.Answered) {
+                                        answered.add(reader);
+                                    }
+                                });
+                world.runFor(Duration.ofMillis(5));
+            }
+            world.runFor(Duration.ofSeconds(10));
+            assertThat(answered).hasSize(30).isSorted();
+        }
+    }
+
+    private static RegionRequest get(RegionHeader header) {
+        return new RegionRequest.Get(header, List.of(KEY), 1 << 20, START, List.of(), List.of());
+    }
+
     private static RegionRequest prewrite(boolean onePhase, CommitProtocol protocol) {
         RegionHeader header = new RegionHeader(REGION.id(), REGION.epoch());
         return new RegionRequest.Prewrite(
@@ -118,18 +159,18 @@ class RegionRouterTest {
         try (SimWorld world = new SimWorld(1)) {
             world.machine(NODE).start();
             Env env = world.machine(NODE).env();
+            Iterator<RegionReply> each = List.of(replies).iterator();
             RegionRouter router =
-                    new RegionRouter(
-                            env, new Replying(List.of(replies).iterator()), () -> List.of(NODE));
+                    new RegionRouter(env, new Replying(_ -> each.next()), () -> List.of(NODE));
             return world.call(env, () -> router.send(KEY, 1_000_000_000L, _ -> request));
         }
     }
 
     /// One region, with a reply for each try.
-    private record Replying(Iterator<RegionReply> replies) implements LocalRegions {
+    private record Replying(Function<RegionCall, RegionReply> replies) implements LocalRegions {
         @Override
         public RegionReply execute(RegionCall call, long timeoutNanos) {
-            return replies.next();
+            return replies.apply(call);
         }
 
         @Override

@@ -1,6 +1,8 @@
 package io.quorate.common.env;
 
 import io.quorate.common.env.scheduler.WorkClass;
+import io.quorate.common.metrics.Limiter;
+import io.quorate.common.metrics.WaitTime;
 
 /// The turn of a virtual thread that computes for long: it ends each millisecond, so that others run, too,
 /// and whoever wants to stop it is one of them. For one thread.
@@ -42,7 +44,9 @@ final class Turn {
                 || (isFirst && nanos >= FIRST_BULK_NANOS && Priority.current().isBulk())) {
             // The rest may have been a pause of the process.
             Demotion.charge(Math.min(nanos, NANOS));
-            env.tasks().letOthersRun();
+            try (WaitTime.Wait _ = beginWait(Limiter.CPU_SLOTS)) {
+                env.tasks().letOthersRun();
+            }
             begin();
             isFirst = false;
         }
@@ -56,9 +60,15 @@ final class Turn {
         if (stepNanos >= NANOS && WorkClass.current() == Priority.BULK) {
             long pauseNanos = env.tasks().chargeMaintenance(stepNanos);
             if (pauseNanos > 0) {
-                Cancellation.sleep(env, pauseNanos);
+                try (WaitTime.Wait _ = beginWait(Limiter.MAINTENANCE)) {
+                    Cancellation.sleep(env, pauseNanos);
+                }
             }
             pacedNanos = env.clock().nanos();
         }
+    }
+
+    private WaitTime.Wait beginWait(Limiter limiter) {
+        return env.metrics().waitTime(limiter, env.clock()::nanos).begin();
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -31,6 +32,8 @@ public final class Metrics {
     private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
     private final Map<String, Latency> latencies = new ConcurrentHashMap<>();
     private final Map<String, Map<String, LongAdder>> labelled = new ConcurrentHashMap<>();
+    private final Map<Limiter, WaitTime> waitTimes = new ConcurrentHashMap<>();
+    private final AtomicBoolean hasWaitTimes = new AtomicBoolean();
     private final EventLog events = new EventLog();
     private volatile Slowness slowness = Slowness.NONE;
     private volatile KeyObserver keys = new KeyObserver() {};
@@ -100,6 +103,27 @@ public final class Metrics {
                     register(() -> latency.snapshot(name));
                     return latency;
                 });
+    }
+
+    /// Returns the time that threads wait at a limiter, and creates it at its first use.
+    public WaitTime waitTime(Limiter limiter, LongSupplier clockNanos) {
+        WaitTime known = waitTimes.get(limiter);
+        if (known != null) {
+            return known;
+        }
+        if (!hasWaitTimes.getAndSet(true)) {
+            timeCounters("quorate_server_limiter_wait_seconds_total", "limiter", this::waitedNanos);
+        }
+        return waitTimes.computeIfAbsent(limiter, _ -> new WaitTime(clockNanos));
+    }
+
+    private Map<String, Long> waitedNanos() {
+        Map<String, Long> nanos = new TreeMap<>();
+        for (Limiter limiter : Limiter.values()) {
+            WaitTime time = waitTimes.get(limiter);
+            nanos.put(limiter.label(), time == null ? 0 : time.totalNanos());
+        }
+        return nanos;
     }
 
     /// One counter or gauge; 0 if there is none of that name yet.

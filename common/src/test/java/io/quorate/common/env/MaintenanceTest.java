@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.metrics.Limiter;
+import io.quorate.common.metrics.Metrics;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +22,10 @@ final class MaintenanceTest {
     private Runnable inPause = () -> {};
     private final Clock clock = fake(Clock.class, (_, _) -> nowNanos);
     private final Tasks tasks = fake(Tasks.class, this::callTasks);
-    private final Env env = fake(Env.class, (name, _) -> name.equals("clock") ? clock : tasks);
+    private final Metrics metrics = new Metrics();
+    private final Map<String, Object> parts =
+            Map.of("clock", clock, "tasks", tasks, "metrics", metrics);
+    private final Env env = fake(Env.class, (name, _) -> parts.get(name));
 
     @Test
     void maintenancePausesAtItsChecksAndAtItsEnd() {
@@ -34,6 +40,8 @@ final class MaintenanceTest {
         assertThat(priority).isEqualTo(Priority.BULK);
         assertThat(chargedMillis).containsExactly(2L, 5L);
         assertThat(nowNanos).isEqualTo(4 * 7 * MILLIS);
+        assertThat(metrics.waitTime(Limiter.MAINTENANCE, clock::nanos).totalNanos())
+                .isEqualTo(3 * 7 * MILLIS);
     }
 
     @Test

@@ -5,6 +5,8 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
+import io.quorate.common.limit.Permits;
+import io.quorate.common.metrics.Limiter;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.SnapshotSource;
@@ -32,12 +34,16 @@ public final class SnapshotDispatcher {
     /// A follower drops an order that was not repeated for so long, and a leader one that is not answered.
     private static final long SILENCE_NANOS_MAX = 5 * POLL_NANOS;
 
+    /// A leader keeps its log while an order waits. After this time it makes a new order, which
+    /// frees the log before that.
+    private static final long SLOT_WAIT_NANOS_MAX = 60_000_000_000L;
+
     private final Env env;
     private final int transfersMax;
     private final Store store;
     private final SnapshotSender sender;
-    private final TransferSlots sending;
-    private final Map<NodeId, TransferSlots> byReceiver = new ConcurrentSkipListMap<>();
+    private final Permits sending;
+    private final Map<NodeId, Permits> byReceiver = new ConcurrentSkipListMap<>();
 
     /// How many of this store's orders each sender has.
     private final Map<NodeId, Integer> ordered = new ConcurrentSkipListMap<>();
@@ -66,7 +72,7 @@ public final class SnapshotDispatcher {
         this.transfersMax = config.transfersMax();
         this.store = store;
         sender = new SnapshotSender(env, config, store::bytesPerSecond);
-        sending = new TransferSlots(transfersMax);
+        sending = newSlots();
     }
 
     /// Has an order of a local leader carried out. The oracle's few bytes wait for no slot.
@@ -115,10 +121,13 @@ public final class SnapshotDispatcher {
         closed = true;
     }
 
+    private Permits newSlots() {
+        return new Permits(env, Limiter.SNAPSHOT_TRANSFERS, transfersMax);
+    }
+
     private Status dispatch(SnapshotOrder order, List<NodeId> voters, BooleanSupplier wanted) {
-        TransferSlots slots =
-                byReceiver.computeIfAbsent(order.to(), _ -> new TransferSlots(transfersMax));
-        if (!slots.acquire(env, order.isUrgent())) {
+        Permits slots = byReceiver.computeIfAbsent(order.to(), _ -> newSlots());
+        if (!slots.acquire(order.isUrgent(), SLOT_WAIT_NANOS_MAX)) {
             return Status.FAILED;
         }
         try {
@@ -208,7 +217,7 @@ public final class SnapshotDispatcher {
     }
 
     private Status sendInTurn(SnapshotOrder order, BooleanSupplier wanted) {
-        if (!sending.acquire(env, order.isUrgent())) {
+        if (!sending.acquire(order.isUrgent(), SLOT_WAIT_NANOS_MAX)) {
             return Status.FAILED;
         }
         try {

@@ -2,19 +2,14 @@ package io.quorate.region.admission;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Promise;
+import io.quorate.common.limit.PermitQueue;
+import io.quorate.common.metrics.Limiter;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.ReentrantLock;
 
 /// Holds bulk writes back until the store, the region and each follower have room. The earliest deadline goes first, but
 /// a write does not wait for those of other regions, so a slow follower delays only its own.
@@ -26,16 +21,12 @@ final class BulkQueue {
     private final long runningBytesMax;
     private final long windowBytes;
     private final LongAdder queued;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final Accounts accounts = new Accounts();
+    private final PermitQueue<Write> queue;
 
-    // Guarded by `lock`.
-    private final List<Ticket> waiting = new ArrayList<>();
-    private final Map<RegionId, Long> runningByRegion = new HashMap<>();
-    private final Map<NodeId, Long> unapplied = new HashMap<>();
-    private long runningBytes;
-
-    private record Ticket(
-            RegionDescriptor region, long bytes, long deadlineNanos, Promise<Boolean> admitted) {}
+    /// A bulk write, and the time until which it may wait.
+    record Write(RegionDescriptor region, long bytes, long deadlineNanos) {}
 
     /// @param runningBytesMax a write may start while the running ones have fewer bytes
     /// @param windowBytes how much of this store's finished bulk writes a follower may have left to apply
@@ -44,75 +35,82 @@ final class BulkQueue {
         this.runningBytesMax = runningBytesMax;
         this.windowBytes = windowBytes;
         queued = env.metrics().counter("quorate_region_queued_bulk_writes_total");
+        queue =
+                new PermitQueue<>(
+                        env,
+                        Limiter.BULK_WRITES,
+                        accounts,
+                        (a, b) -> Long.signum(a.deadlineNanos() - b.deadlineNanos()));
     }
 
     /// Waits for room. False at the deadline, and at once if the queue is full. After true, call [#leave].
-    boolean enter(RegionDescriptor region, long bytes, long deadlineNanos) {
-        Ticket ticket = new Ticket(region, bytes, deadlineNanos, new Promise<>());
-        change(() -> {
-            if (!hasRoom(ticket)
-                    && waiting.stream().mapToLong(Ticket::bytes).sum() >= 4 * windowBytes) {
-                ticket.admitted().complete(false);
-            } else {
-                waiting.add(ticket);
-                waiting.sort(
-                        Comparator.comparingLong(each -> each.deadlineNanos() - deadlineNanos));
-            }
-        });
-        if (!ticket.admitted().isDone()) {
-            queued.increment();
-            ticket.admitted().await(env, deadlineNanos - env.clock().nanos());
-            change(() -> waiting.remove(ticket));
+    boolean enter(Write write) {
+        if (queue.tryAcquire(write)) {
+            return true;
         }
-        return Boolean.TRUE.equals(ticket.admitted().peek());
+        try {
+            if (waitingBytes.getAndAdd(write.bytes()) >= 4 * windowBytes) {
+                return false;
+            }
+            queued.increment();
+            return queue.acquire(write, write.deadlineNanos() - env.clock().nanos());
+        } finally {
+            waitingBytes.addAndGet(-write.bytes());
+        }
     }
 
-    void leave(RegionId region, long bytes) {
-        change(() -> addRunning(region, -bytes));
+    void leave(Write write) {
+        queue.release(write);
     }
 
     /// @param bytes negative once they are applied
     void addUnapplied(NodeId store, long bytes) {
-        change(() -> add(unapplied, store, bytes));
-    }
-
-    /// Makes a change, and admits the writes that have room afterwards.
-    private void change(Runnable update) {
-        lock.lock();
-        try {
-            update.run();
-            Set<RegionId> blocked = new HashSet<>();
-            for (Iterator<Ticket> each = waiting.iterator(); each.hasNext(); ) {
-                Ticket ticket = each.next();
-                if (!hasRoom(ticket)) {
-                    blocked.add(ticket.region().id());
-                } else if (!blocked.contains(ticket.region().id())) {
-                    each.remove();
-                    addRunning(ticket.region().id(), ticket.bytes());
-                    ticket.admitted().complete(true);
-                }
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private boolean hasRoom(Ticket ticket) {
-        long inRegion = runningByRegion.getOrDefault(ticket.region().id(), 0L);
-        return runningBytes < runningBytesMax
-                && (inRegion == 0 || inRegion + ticket.bytes() <= REGION_BYTES_MAX)
-                && ticket.region().replicas().stream()
-                        .allMatch(store -> unapplied.getOrDefault(store, 0L) < windowBytes);
-    }
-
-    private void addRunning(RegionId region, long bytes) {
-        runningBytes += bytes;
-        add(runningByRegion, region, bytes);
+        queue.update(() -> add(accounts.unapplied, store, bytes));
     }
 
     private static <K> void add(Map<K, Long> sums, K key, long bytes) {
         if (sums.merge(key, bytes, Long::sum) == 0) {
             sums.remove(key);
+        }
+    }
+
+    /// The bytes that are being written, and those that followers have yet to apply.
+    private final class Accounts implements PermitQueue.Resource<Write> {
+        private final Map<RegionId, Long> runningByRegion = new HashMap<>();
+        private final Map<NodeId, Long> unapplied = new HashMap<>();
+        private long runningBytes;
+
+        @Override
+        public boolean isExhausted() {
+            return runningBytes >= runningBytesMax;
+        }
+
+        @Override
+        public boolean hasRoom(Write write) {
+            long inRegion = runningByRegion.getOrDefault(write.region().id(), 0L);
+            return (inRegion == 0 || inRegion + write.bytes() <= REGION_BYTES_MAX)
+                    && write.region().replicas().stream()
+                            .allMatch(store -> unapplied.getOrDefault(store, 0L) < windowBytes);
+        }
+
+        @Override
+        public Object laneOf(Write write) {
+            return write.region().id();
+        }
+
+        @Override
+        public void take(Write write) {
+            addRunning(write.region().id(), write.bytes());
+        }
+
+        @Override
+        public void giveBack(Write write) {
+            addRunning(write.region().id(), -write.bytes());
+        }
+
+        private void addRunning(RegionId region, long bytes) {
+            runningBytes += bytes;
+            add(runningByRegion, region, bytes);
         }
     }
 }

@@ -2,6 +2,8 @@ package io.quorate.region.admission;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.metrics.Limiter;
+import io.quorate.common.metrics.WaitTime;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -15,11 +17,13 @@ final class Pacer {
     private final Env env;
     private final AtomicLong freeAtNanos;
     private final LongAdder delayed;
+    private final WaitTime waitTime;
 
     Pacer(Env env) {
         this.env = env;
         freeAtNanos = new AtomicLong(env.clock().nanos());
         delayed = env.metrics().counter("quorate_region_delayed_writes_total");
+        waitTime = env.metrics().waitTime(Limiter.COMPACTION_BACKLOG, env.clock()::nanos);
     }
 
     /// Waits for the write's turn. False, at once, if that would take too long.
@@ -46,7 +50,9 @@ final class Pacer {
             if (freeAtNanos.compareAndSet(freeAt, now + wait + Math.min(nanos, waitNanosMax))) {
                 if (wait > 0) {
                     delayed.increment();
-                    Cancellation.sleep(env, wait);
+                    try (WaitTime.Wait _ = waitTime.begin()) {
+                        Cancellation.sleep(env, wait);
+                    }
                 }
                 return true;
             }

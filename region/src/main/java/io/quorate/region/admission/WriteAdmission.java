@@ -101,8 +101,9 @@ public final class WriteAdmission {
     private RegionReply runBulk(
             WriteCost cost, RegionDescriptor region, Supplier<RegionReply> write) {
         long waitNanos = WAIT_NANOS + cost.extraNanos() / 4;
-        long deadlineNanos = env.clock().nanos() + waitNanos;
-        if (!queue.enter(region, cost.bytes(), deadlineNanos)) {
+        BulkQueue.Write queued =
+                new BulkQueue.Write(region, cost.bytes(), env.clock().nanos() + waitNanos);
+        if (!queue.enter(queued)) {
             return THROTTLED;
         }
         try {
@@ -113,7 +114,7 @@ public final class WriteAdmission {
             charge(region, cost.bytes(), reply);
             return reply;
         } finally {
-            queue.leave(region.id(), cost.bytes());
+            queue.leave(queued);
         }
     }
 

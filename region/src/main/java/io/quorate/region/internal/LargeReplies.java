@@ -1,6 +1,9 @@
 package io.quorate.region.internal;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Env;
+import io.quorate.common.limit.Permits;
+import io.quorate.common.metrics.Limiter;
 import io.quorate.region.api.RegionCall;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionReply;
@@ -12,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// A statement can count a value only once it has arrived, and a row that an earlier release wrote may
 /// have 16 MiB. So a read needs one of a few permits for a large reply. Without a permit it
 /// [declines][RegionCall#declinesLargeReply] one: the region then drops the reply and answers
-/// [#DECLINED], and the read is repeated when a permit is free.
+/// [#DECLINED], and the read queues for a permit.
 public final class LargeReplies {
     /// The largest value that needs no permit. It exceeds a piece of a long value.
     public static final int VALUE_BYTES_MAX = 260 << 10;
@@ -26,9 +29,17 @@ public final class LargeReplies {
     /// The permits that a read may take before it is known to need one.
     private static final int EARLY_PERMITS = 2;
 
-    private static final int PERMITS = 4;
+    /// The permits for which declined reads queue.
+    private static final int QUEUED_PERMITS = 2;
 
-    private final AtomicInteger taken = new AtomicInteger();
+    /// Every read tries for an early permit, so that takes no lock.
+    private final AtomicInteger earlyTaken = new AtomicInteger();
+
+    private final Permits queued;
+
+    public LargeReplies(Env env) {
+        queued = new Permits(env, Limiter.LARGE_REPLIES, QUEUED_PERMITS);
+    }
 
     /// Returns whether a request only reads, and may have a large reply.
     public static boolean concerns(RegionRequest request) {
@@ -56,16 +67,18 @@ public final class LargeReplies {
                 && made.result().length() > RESULT_BYTES_MAX;
     }
 
-    /// Takes a permit if one is free.
-    ///
-    /// @param isNeeded whether the read has been declined
-    public boolean tryAcquire(boolean isNeeded) {
-        int count = taken.get();
-        return count < (isNeeded ? PERMITS : EARLY_PERMITS)
-                && taken.compareAndSet(count, count + 1);
+    /// Takes an early permit if one is free.
+    public boolean tryAcquireEarly() {
+        int count = earlyTaken.get();
+        return count < EARLY_PERMITS && earlyTaken.compareAndSet(count, count + 1);
     }
 
-    public void release() {
-        taken.decrementAndGet();
+    public void releaseEarly() {
+        earlyTaken.decrementAndGet();
+    }
+
+    /// Returns the permits of the reads that a region has declined.
+    public Permits queued() {
+        return queued;
     }
 }

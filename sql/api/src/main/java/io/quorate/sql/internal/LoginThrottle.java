@@ -4,6 +4,8 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.LruMap;
+import io.quorate.common.metrics.Limiter;
+import io.quorate.common.metrics.WaitTime;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.HashSet;
@@ -46,6 +48,7 @@ public final class LoginThrottle {
     private static final int FAILING_USERS_MAX = 16;
 
     private final Env env;
+    private final WaitTime waitTime;
 
     /// Guarded by this.
     private final LruMap<Object, Source> sources = new LruMap<>(ADDRESSES_MAX);
@@ -158,6 +161,7 @@ public final class LoginThrottle {
 
     public LoginThrottle(Env env) {
         this.env = env;
+        waitTime = env.metrics().waitTime(Limiter.LOGINS, env.clock()::nanos);
     }
 
     /// Waits until a password from this address may be checked. Returns false if the client leaves first.
@@ -169,7 +173,7 @@ public final class LoginThrottle {
         if (place == null) {
             return true;
         }
-        try {
+        try (WaitTime.Wait _ = waitTime.begin()) {
             while (isConnected == null || isConnected.getAsBoolean()) {
                 long waitNanos = tryTurn(place);
                 if (waitNanos == 0) {

@@ -4,6 +4,8 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.metrics.Limiter;
+import io.quorate.common.metrics.WaitTime;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -47,6 +49,7 @@ public final class VectorBackpressure implements IndexBackpressure {
     private final SchemaManager schemas;
     private final Env env;
     private final LongAdder waits;
+    private final WaitTime waitTime;
     private final Cancellation stopping = new Cancellation();
 
     /// By the index's oid. Guarded by `this`, as are `isRunning` and the fields of the values.
@@ -79,6 +82,7 @@ public final class VectorBackpressure implements IndexBackpressure {
         this.schemas = schemas;
         env = schemas.env();
         waits = env.metrics().counter("quorate_sql_vector_write_waits_total");
+        waitTime = env.metrics().waitTime(Limiter.VECTOR_WRITES, env.clock()::nanos);
     }
 
     public synchronized void start() {
@@ -118,7 +122,9 @@ public final class VectorBackpressure implements IndexBackpressure {
         }
         if (waitNanos > 0) {
             waits.increment();
-            queue.checked.await(env, waitNanos);
+            try (WaitTime.Wait _ = waitTime.begin()) {
+                queue.checked.await(env, waitNanos);
+            }
             Cancellation.check();
         }
     }

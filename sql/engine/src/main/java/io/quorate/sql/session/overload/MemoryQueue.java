@@ -7,6 +7,8 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.env.Trace;
 import io.quorate.common.memory.MemoryPool;
 import io.quorate.common.metrics.Latency;
+import io.quorate.common.metrics.Limiter;
+import io.quorate.common.metrics.WaitTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -68,6 +70,7 @@ public final class MemoryQueue {
     private final MemoryPool total;
     private final StatementSizes sizes = new StatementSizes();
     private final Latency waits;
+    private final WaitTime waitTime;
     private final LongAdder refusals;
 
     /// The requests by role, with the role whose turn is next in front. A session has at most one.
@@ -148,6 +151,7 @@ public final class MemoryQueue {
         this.budgetBytes = budgetBytes;
         this.total = total;
         waits = env.metrics().latency("quorate_sql_queue_wait_seconds");
+        waitTime = env.metrics().waitTime(Limiter.MEMORY, env.clock()::nanos);
         refusals = env.metrics().counter("quorate_sql_queue_returned_total");
         env.metrics().gauge("quorate_sql_queue_sessions_waiting", this::waitingCount);
         env.metrics().gauge("quorate_sql_queue_claimed_bytes", this::claimedBytes);
@@ -202,7 +206,7 @@ public final class MemoryQueue {
         long beganNanos = env.clock().nanos();
         Trace trace = Trace.current();
         trace.openSpan(env);
-        try {
+        try (WaitTime.Wait _ = waitTime.begin()) {
             watch();
             waiting.accept(request.granted());
         } finally {

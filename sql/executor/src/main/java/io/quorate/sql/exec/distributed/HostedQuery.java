@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.InternalErrors;
+import io.quorate.common.limit.Permits;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.trace.BlockCounter;
@@ -14,7 +15,6 @@ import io.quorate.sql.exec.spill.ShuffleOutput;
 import io.quorate.sql.internal.job.TaskGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -36,7 +36,7 @@ final class HostedQuery {
 
     private final StageTask.Surroundings around;
     private final Env env;
-    private final Semaphore turns;
+    private final Permits turns;
 
     /// The keys that finished tasks have read. The next reply takes them to the gateway.
     private final AtomicLong unreportedKeys = new AtomicLong();
@@ -55,7 +55,7 @@ final class HostedQuery {
     private final ReentrantLock closing = new ReentrantLock();
 
     /// @param turns of the node's tasks
-    HostedQuery(StageTask.Surroundings around, Semaphore turns) {
+    HostedQuery(StageTask.Surroundings around, Permits turns) {
         this.around = around;
         this.env = around.env();
         this.turns = turns;
@@ -105,7 +105,7 @@ final class HostedQuery {
     }
 
     private StageReply carryOut(StageRequest.Run request, boolean countsBlocks) {
-        turns.acquireUninterruptibly();
+        turns.acquire();
         try (MemoryAccount account = new MemoryAccount(around.memory().heap().clients())) {
             StageTask work = new StageTask(around, request.assignment());
             Trace trace = new Trace(TraceLevel.BREAKDOWN);

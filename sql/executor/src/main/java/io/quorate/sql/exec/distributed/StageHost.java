@@ -1,10 +1,11 @@
 package io.quorate.sql.exec.distributed;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.common.limit.Permits;
+import io.quorate.common.metrics.Limiter;
 import io.quorate.sql.exec.spill.ShuffleOutput;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Semaphore;
 
 /// What a node does for the queries of all gateways.
 final class StageHost {
@@ -12,13 +13,13 @@ final class StageHost {
     private static final long LATE_NANOS = 10_000_000_000L;
 
     private final StageTask.Surroundings around;
-    private final Semaphore turns;
+    private final Permits turns;
     private final Map<Long, HostedQuery> queries = new ConcurrentSkipListMap<>();
 
     /// @param tasksAtOnce others wait for their turn
     StageHost(StageTask.Surroundings around, int tasksAtOnce) {
         this.around = around;
-        this.turns = new Semaphore(tasksAtOnce);
+        this.turns = new Permits(around.env(), Limiter.STAGE_TASKS, tasksAtOnce);
     }
 
     /// Begins to answer the gateways.
