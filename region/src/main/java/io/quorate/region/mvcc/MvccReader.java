@@ -175,6 +175,9 @@ public final class MvccReader implements AutoCloseable {
     public void assumeTail(PendingWrites tail, DecidedLocks decidedLocks) {
         pending = tail;
         decided = decidedLocks;
+        if (tail.isEmpty()) {
+            return;
+        }
         tail.byKey()
                 .forEach((key, entries) -> {
                     List<KeyWrites> writes = new ArrayList<>(entries.size());
@@ -222,6 +225,9 @@ public final class MvccReader implements AutoCloseable {
 
     /// Returns the key's commit and rollback records that a new leader may lack, in the order of the log.
     public List<Version> pendingVersions(ByteSlice key) {
+        if (pending.isEmpty() && queuedVersions.isEmpty()) {
+            return List.of();
+        }
         List<PendingEntry> entries = pending.of(key);
         List<Version> versions = new ArrayList<>(entries.size());
         for (PendingEntry entry : entries) {

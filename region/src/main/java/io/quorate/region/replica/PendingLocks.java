@@ -135,7 +135,7 @@ final class PendingLocks {
     }
 
     Copy of(List<ByteSlice> keys) {
-        if (byKey.isEmpty() || keys.stream().noneMatch(byKey::containsKey)) {
+        if (byKey.isEmpty() || !hasAny(keys)) {
             return Copy.NONE;
         }
         Map<ByteSlice, List<Pending>> found = new TreeMap<>();
@@ -148,6 +148,15 @@ final class PendingLocks {
             }
         }
         return new Copy(found, new DecidedLocks(commits));
+    }
+
+    private boolean hasAny(List<ByteSlice> keys) {
+        for (ByteSlice key : keys) {
+            if (byKey.containsKey(key)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     void noteGrant() {

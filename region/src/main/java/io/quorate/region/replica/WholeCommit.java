@@ -214,7 +214,9 @@ public final class WholeCommit {
                 Check.that(table == null, "a part of a whole commit has one entry");
                 table = pendingLocks;
                 waiters = lockWaiters;
-                ahead = predecessors.stream().map(WholeCommit::decided).toList();
+                if (!predecessors.isEmpty()) {
+                    ahead = predecessors.stream().map(WholeCommit::decided).toList();
+                }
                 commit = Timestamp.max(commit, minCommit);
                 obstacles += predecessors.size();
             }

@@ -483,9 +483,9 @@ final class WritePipeline {
             if (part != null
                     && judged.command() instanceof PrewriteCommand prewrite
                     && judged.outcome().reply() instanceof RegionReply.Prewritten done) {
-                List<WholeCommit> ahead =
-                        prewrite.predecessors().stream().map(queued::commitOf).toList();
-                if (!ahead.isEmpty()) {
+                List<WholeCommit> ahead = List.of();
+                if (!prewrite.predecessors().isEmpty()) {
+                    ahead = prewrite.predecessors().stream().map(queued::commitOf).toList();
                     context.metrics().queuedCommits().increment();
                 }
                 part.proposed(appending, done.minCommit(), ahead, term.pendingLocks(), waiters);

@@ -157,7 +157,8 @@ final class CommitDriver {
 
     /// Whether it can queue behind the lock of a pending commit, for which one phase would wait.
     private boolean followsQueue() {
-        return plan.dependencies().stream().anyMatch(Dependency::isQueued)
+        return !plan.dependencies().isEmpty()
+                && plan.dependencies().stream().anyMatch(Dependency::isQueued)
                 && plan.protocol() == CommitProtocol.ASYNC
                 && !isPaged();
     }
