@@ -718,6 +718,7 @@ public final class SqlSession implements ReplicationSession {
         parts.workspaces().endStatements();
         parts.slots().endStatements();
         forwarder.endRequest();
+        transactions.completion().endRequest();
         settlement.stopAccepting();
         // Output is held at this point only if settling has failed.
         settlement.discardOutput();

@@ -169,7 +169,6 @@ public final class SettlingPortal implements QueryPortal {
             } catch (QuorateException error) {
                 throw runner.errors().visible(error);
             }
-            transactions.completion().noteCommittedAhead();
         }
         return outcome;
     }

@@ -36,7 +36,8 @@ public final class TransactionCompletion {
     private final Settlement settlement;
     private final List<TransactionListener> listeners;
 
-    /// Whether the transaction's only statement has committed it ahead of the Sync.
+    /// Whether a statement has committed ahead of the Sync. A lock that is lost from then on does not
+    /// fail the Sync, since the client would take the commit for failed.
     private boolean isCommitted;
 
     /// The error with which another node has failed to commit that statement.
@@ -124,6 +125,7 @@ public final class TransactionCompletion {
         }
         try {
             forget(true);
+            isCommitted = true;
             if (own != null) {
                 own.commit().afterCommit();
             }
@@ -148,10 +150,9 @@ public final class TransactionCompletion {
         locks.id().end();
     }
 
-    /// Notes that the transaction's only statement has called [#commit]. A lock that is lost from now
-    /// on does not fail the Sync.
-    public void noteCommittedAhead() {
-        isCommitted = true;
+    /// Follows each Sync.
+    public void endRequest() {
+        isCommitted = false;
     }
 
     /// Notes that another node has committed the transaction. A lock that is lost from now on does not fail the Sync.

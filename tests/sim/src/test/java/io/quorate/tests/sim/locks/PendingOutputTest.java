@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What clients are told while the commit before theirs is in the leader's log, and in no other.
 ///
@@ -231,9 +232,16 @@ final class PendingOutputTest {
         clients.forEach(each -> assertThat(each.takeTold()).isEqualTo(each.test.afterLoss()));
     }
 
-    @Test
-    void aLockThatIsLostAfterTheCommitDoesNotFailTheStatement() {
-        Case test = Case.settles("SELECT pg_advisory_lock(1) / SELECT add(:k)", "2 SELECT 1");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT add(:k) => 2 SELECT 1",
+                LOCKED + "COMMIT => COMMIT",
+                "DO $$BEGIN PERFORM add(:k);COMMIT;END$$ => DO"
+            })
+    void aLockThatIsLostAfterTheCommitDoesNotFailTheStatement(String exchange) {
+        String[] sides = exchange.split(" => ", -1);
+        Case test = Case.settles("SELECT pg_advisory_lock(1) / " + sides[0], sides[1]);
         List<Client> clients = start(List.of(test), false);
         Client client = clients.getFirst();
         client.watcher.onCommit =
