@@ -308,6 +308,7 @@ record StatementCalls(
             return random().nextDouble();
         }
         requireGateway();
+        transactions().settlement().noteCarriedValue();
         return settings.random().next();
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.route;
 
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
@@ -32,7 +33,8 @@ public enum CountBasis {
             // A second run could delete as many rows as the first, but other ones.
             case PlanNode.Delete delete
                     when delete.input() instanceof PlanNode.IndexScan scan
-                            && scan.access().isSingleLookup() ->
+                            && scan.access().isSingleLookup()
+                            && !isReferredTo(delete.table()) ->
                     SingleRequest.isOneKey(scan) ? KEYS : SNAPSHOT;
             default -> LOCKED_VALUES;
         };
@@ -42,14 +44,20 @@ public enum CountBasis {
     private static boolean isOfValues(PhysicalPlan plan, PlanNode.Insert insert) {
         PlanNode.OnConflict conflict = insert.conflict();
         return plan.access().scanned().isEmpty()
+                && !plan.access().readsSystemViews()
                 && (conflict == null
                         || (conflict.updates()
                                 && conflict.filter() == null
                                 && !changesKey(insert.table(), conflict.positions())));
     }
 
-    /// Whether assigning columns can change a primary key, or a unique key that a foreign key could
-    /// pass on to one.
+    /// Whether a deletion can reach other rows, which it finds by their values.
+    private static boolean isReferredTo(PlanNode.ChangedTable table) {
+        return table.stored().stream().anyMatch(stored -> !stored.keys().dependents().isEmpty());
+    }
+
+    /// Whether assigning columns can change a primary key, a unique key that a foreign key could pass
+    /// on to one, or the partition in which a key is found.
     private static boolean changesKey(PlanNode.ChangedTable table, int[] positions) {
         BitSet changed = new BitSet();
         Arrays.stream(positions).forEach(changed::set);
@@ -57,6 +65,12 @@ public enum CountBasis {
             if (column.inputs().stream().anyMatch(changed::get)) {
                 changed.set(column.position());
             }
+        }
+        PlanNode.Members members = table.members();
+        if (members != null
+                && members.keys().stream()
+                        .anyMatch(key -> Exprs.slots(key.expr()).intersects(changed))) {
+            return true;
         }
         for (PlanNode.ChangedTable stored : table.stored()) {
             for (IndexDescriptor index : stored.rows().table().indexes()) {

@@ -42,6 +42,9 @@ final class PendingOutputTest {
 
     private static final String LOST = "40001";
 
+    private static final Duration LEADERS_GATHER = Duration.ofSeconds(4);
+    private static final Duration RECORDS_ARE_LOGGED = Duration.ofSeconds(1);
+
     private static final List<String> SCHEMA =
             List.of(
                     "CREATE TABLE t (id int PRIMARY KEY, n int NOT NULL)",
@@ -93,7 +96,11 @@ final class PendingOutputTest {
                     READ_ONLY_COMMIT,
                     Case.settles(LOCKED + "SELECT FROM t WHERE id = :k AND n = 7", "SELECT 0"),
                     Case.settles(LOCKED + "SELECT 1 / (n - 2) FROM t WHERE id = :k", "22012"),
-                    Case.settles("BEGIN / UPDATE t SET n = 1 / (n - 1) WHERE id = :k", "22012"),
+                    // A gateway without a spare timestamp would forward this statement, drop the
+                    // delegate's error, and run it again on the durable row.
+                    Case.settles(
+                            "SET statement_forwarding = off / BEGIN / UPDATE t SET n = 1 / (n - 1) WHERE id = :k",
+                            "22012"),
                     Case.settles(
                             LOCKED
                                     + "DO $$BEGIN RAISE NOTICE '%', (SELECT n FROM t WHERE id = :k);END$$",
@@ -119,6 +126,7 @@ final class PendingOutputTest {
                             "BEGIN / INSERT INTO t VALUES (:k, 0) ON CONFLICT (id) DO UPDATE SET n = t.n + 1",
                             "INSERT 0 1"),
                     Case.goes("BEGIN / " + ADD + " AND n < 5", "UPDATE 1"),
+                    Case.goes("BEGIN / " + ADD + " AND n = 1", "UPDATE 0"),
                     Case.settles(
                             "BEGIN / UPDATE t SET n = 5 WHERE id IN (:k, :k + 1) AND (id = :k OR n = 3)",
                             "UPDATE 2"),
@@ -160,6 +168,7 @@ final class PendingOutputTest {
 
     private SimulatedDatabase database;
     private NodeId leader;
+    private NodeId gateway;
 
     @AfterEach
     void close() {
@@ -217,19 +226,118 @@ final class PendingOutputTest {
 
     @Test
     void aTagWaitsIfAKeyMayComeFromAPendingValue() {
+        open(false);
+        SimulatedDatabase.Session setup = database.connect(leader);
+        setup.run(
+                """
+                CREATE TABLE parent (id int PRIMARY KEY); \
+                CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent ON DELETE CASCADE); \
+                INSERT INTO parent SELECT generate_series(10, 200, 10); \
+                SELECT lo_from_bytea(7, 'x')\
+                """);
         String prepared = "PREPARE put(int) AS UPDATE t SET n = 5 WHERE id = $1 / " + LOCKED;
-        List<Client> clients =
-                start(
-                        List.of(
-                                Case.goes(prepared + "EXECUTE put(:k)", "UPDATE 1"),
-                                Case.settles(prepared + "EXECUTE put(:k + add(:k))", "UPDATE 1"),
-                                Case.settles(
-                                        "BEGIN / UPDATE t SET n = set_config('my.n', n::text, true)::int WHERE id = :k",
-                                        "UPDATE 1")),
-                        false);
-        clients.forEach(each -> assertThat(each.takeTold()).isEqualTo(each.test.atOnce()));
-        end(clients, true);
-        clients.forEach(each -> assertThat(each.takeTold()).isEqualTo(each.test.afterLoss()));
+        String insert = LOCKED + "INSERT INTO note ";
+        List<Case> cases =
+                List.of(
+                        Case.goes(prepared + "EXECUTE put(:k)", "UPDATE 1"),
+                        Case.settles(prepared + "EXECUTE put(:k + add(:k))", "UPDATE 1"),
+                        Case.settles(
+                                "BEGIN / UPDATE t SET n = set_config('my.n', n::text, true)::int WHERE id = :k",
+                                "UPDATE 1"),
+                        Case.settles(
+                                "SELECT setseed(0) / BEGIN / UPDATE t SET n = CASE n WHEN 1 THEN random() ELSE 0 END WHERE id = :k",
+                                "UPDATE 1"),
+                        Case.settles(insert + "VALUES (:k + length(lo_get(7)))", "INSERT 0 1"),
+                        Case.settles(
+                                insert
+                                        + "SELECT :k + word::int FROM ts_stat('SELECT n::text::tsvector FROM t WHERE id = :k')",
+                                "INSERT 0 1"),
+                        Case.settles(insert + "SELECT :k FROM pg_locks LIMIT 1", "INSERT 0 1"),
+                        Case.settles(
+                                LOCKED
+                                        + "WITH u AS (INSERT INTO t VALUES (:k, 0) ON CONFLICT (id) DO UPDATE SET n = t.n RETURNING n)"
+                                        + " INSERT INTO note SELECT :k FROM u WHERE n = 2",
+                                "INSERT 0 1"),
+                        // The children that go with it may have been chosen by a pending value.
+                        Case.settles(LOCKED + "DELETE FROM parent WHERE id = :k", "DELETE 1"));
+        expectAfterLoss(queue(cases, ADD));
+    }
+
+    /// The partitions have keys of their own, so a later count would tell where the row has gone.
+    @Test
+    void aTagWaitsIfAPendingValueMayChooseAPartition() {
+        open(false);
+        database.connect(leader)
+                .run(
+                        """
+                        CREATE TABLE p (id int, n int, other int) PARTITION BY LIST (n); \
+                        CREATE TABLE low PARTITION OF p (PRIMARY KEY (id)) FOR VALUES IN (0, 1); \
+                        CREATE TABLE high PARTITION OF p (PRIMARY KEY (id)) DEFAULT; \
+                        INSERT INTO p VALUES (10, 0), (20, 0)\
+                        """);
+        String add = "UPDATE p SET n = n + 1 WHERE id = :k";
+        List<Case> cases =
+                List.of(
+                        Case.survives("BEGIN / " + add, "UPDATE 1", "UPDATE 1"),
+                        Case.goes("BEGIN / UPDATE p SET other = n WHERE id = :k", "UPDATE 1"));
+        expectAfterLoss(queue(cases, ADD + "; " + add));
+    }
+
+    /// Durable changes make two runs stale. The third locks a row on a pending version that no
+    /// longer matches.
+    @Test
+    void aRecheckCountsNoPendingValue() {
+        open(false);
+        SimulatedDatabase.Session other = database.connect(leader);
+        SimulatedDatabase.Session first = database.connect(leader);
+        SimulatedDatabase.Session second = database.connect(leader);
+        Client client =
+                new Client(
+                        leader,
+                        Case.survives(
+                                "BEGIN / UPDATE t SET n = 6 WHERE id < 9 AND n = 5",
+                                "UPDATE 4",
+                                "UPDATE 5"),
+                        0);
+        other.run("UPDATE t SET n = 5 WHERE id IN (1, 2)");
+        first.run("BEGIN; SELECT FROM t WHERE id = 1 FOR UPDATE");
+        client.start();
+        database.world().runFor(Duration.ofMillis(15));
+        other.run("UPDATE t SET n = 5 WHERE id IN (2, 3, 4)");
+        second.run("BEGIN; SELECT FROM t WHERE id = 3 FOR UPDATE");
+        first.run("ROLLBACK");
+        database.world().runFor(Duration.ofMillis(15));
+        other.run("UPDATE t SET n = 5 WHERE id IN (4, 5)");
+        first.run("BEGIN; UPDATE t SET n = 0 WHERE id = 5");
+        second.run("ROLLBACK");
+        database.world().runFor(Duration.ofMillis(15));
+
+        append(List.of(first));
+
+        expectAfterLoss(List.of(client));
+    }
+
+    /// The role may change the row, and may not read its column `n`.
+    @Test
+    void aRoleWithoutPrivilegesLearnsNothingOfAPendingValue() {
+        open(false);
+        database.connect(leader)
+                .run(
+                        """
+                        CREATE ROLE clerk; \
+                        ALTER TABLE t ADD other int, ADD CHECK (other <> n); \
+                        GRANT SELECT (id), UPDATE (other) ON t TO clerk\
+                        """);
+        String clerk = "SET ROLE clerk / BEGIN / ";
+        String change = "UPDATE t SET other = 5 WHERE id = :k";
+        List<Case> cases =
+                List.of(
+                        Case.goes(clerk + change, "UPDATE 1"),
+                        Case.settles(clerk + "UPDATE t SET other = 1 WHERE id = :k", "23514"),
+                        Case.goes(clerk + ADD, "42501"),
+                        Case.settles(clerk + change + " / SELECT n FROM t", "42501"),
+                        Case.settles(clerk + change + " / COMMIT", "COMMIT"));
+        expectAfterLoss(queue(cases, ADD));
     }
 
     @ParameterizedTest
@@ -268,8 +376,26 @@ final class PendingOutputTest {
         }
     }
 
-    /// Queues each case behind a writer, and has the writers commit while Raft delivers nothing.
+    /// Loses the pending commits, and compares what the clients are told before and after that.
+    private void expectAfterLoss(List<Client> clients) {
+        SoftAssertions all = new SoftAssertions();
+        for (Client each : clients) {
+            all.assertThat(each.takeTold()).as("at once: %s", each).isEqualTo(each.test.atOnce());
+        }
+        end(clients, true);
+        for (Client each : clients) {
+            all.assertThat(each.takeTold()).as("later: %s", each).isEqualTo(each.test.afterLoss());
+        }
+        all.assertAll();
+    }
+
     private List<Client> start(List<Case> cases, boolean isRemote) {
+        open(isRemote);
+        return queue(cases, ADD);
+    }
+
+    /// Starts the cluster, and fills its table.
+    private void open(boolean isRemote) {
         Cluster.Switches switches =
                 new Cluster.Switches(
                         FaultSwitches.NONE,
@@ -278,31 +404,40 @@ final class PendingOutputTest {
         database = new SimulatedDatabase(1, (world, nodes) -> new Cluster(world, switches, nodes));
         database.decline(Shortcut.OPTIMISTIC_FIRST);
         leader = database.host();
-        NodeId gateway = isRemote ? database.others(leader).getFirst() : leader;
+        gateway = isRemote ? database.others(leader).getFirst() : leader;
         Client setup = new Client(leader, ROWS, 0);
         for (String statement : SCHEMA) {
             database.world().run(setup.env, () -> setup.sql.execute(statement));
         }
         database.connect(gateway).run("INSERT INTO t SELECT generate_series(1, 1000), 0");
-        // Lets the leaders gather, and the commit records reach the log.
-        database.world().runFor(Duration.ofSeconds(5));
+        database.world().runFor(LEADERS_GATHER);
+    }
+
+    /// Queues each case behind a writer, and has the writers commit while Raft delivers nothing.
+    private List<Client> queue(List<Case> cases, String write) {
+        SimulatedDatabase.Session other = database.connect(leader);
+        database.world().runFor(RECORDS_ARE_LOGGED);
         List<SimulatedDatabase.Session> writers = new ArrayList<>();
         List<Client> clients = new ArrayList<>();
         for (Case test : cases) {
             int key = 10 * (clients.size() + 1);
             writers.add(database.connect(leader));
-            writers.getLast().run("BEGIN; " + ADD.replace(":k", "" + key));
+            writers.getLast().run("BEGIN; " + write.replace(":k", "" + key));
             clients.add(new Client(gateway, test, key));
         }
         clients.forEach(Client::start);
         database.world().runFor(Duration.ofMillis(15));
         // A second run finds these rows changed too.
-        database.world()
-                .run(setup.env, () -> setup.sql.execute("UPDATE t SET n = 3 WHERE id % 10 = 1"));
+        other.run("UPDATE t SET n = 3 WHERE id % 10 = 1");
+        append(writers);
+        return clients;
+    }
+
+    /// Has open transactions commit while Raft delivers nothing.
+    private void append(List<SimulatedDatabase.Session> writers) {
         database.world().network().loseMessages(RaftBatch.class::isInstance);
         writers.forEach(writer -> writer.send("COMMIT"));
         database.world().runFor(Duration.ofMillis(30));
-        return clients;
     }
 
     /// Lets the writers' commits succeed or be lost, and waits for the clients.
