@@ -269,6 +269,42 @@ final class CachedPlansTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "d between '2024-3-01' and cast('2024-3-01' as date) + 9 | true",
+                "d < timestamp '2024-03-01 12:00' + interval '3 days' | true",
+                "d < timestamptz '2024-03-01 12:00+02' | true",
+                "d < timestamptz '2024-03-01 12:00' | false",
+                "d < timestamptz '2024-03-01 12:00 MSK' | false",
+                "d < '03/04/2024' | false",
+                "d < 'today' | false",
+                "d < date '2024-03-09' + interval '-1 2:03' | false",
+                "d < '2024-03-09' and 't'::regclass is not null | false"
+            })
+    void aTextIsPlannedOnceIfAllSessionsReadItsDatesAlike(String condition, boolean isKept) {
+        String query = "select count(*) from t where " + condition;
+        try (Session first = open();
+                Session second = open()) {
+            answer(first, query);
+            assertThat(source(second, query).equals("known by its text")).isEqualTo(isKept);
+        }
+    }
+
+    @Test
+    void aKeptDateBecomesAMomentInTheZoneOfEachSession() {
+        String query =
+                "select extract(epoch from date '1970-01-02'::timestamptz)::int, date '1970-01-02' = to_timestamp(86400)";
+        try (Session session = open()) {
+            answer(session, "set timezone = 'UTC'");
+            assertThat(answer(session, query)).endsWith("86400|t");
+            answer(session, "set timezone = 1");
+            assertThat(answer(session, query)).endsWith("82800|f");
+        }
+    }
+
     @Test
     void aListOfOneValueComparesAsEqualityDoes() {
         try (Session session = open()) {

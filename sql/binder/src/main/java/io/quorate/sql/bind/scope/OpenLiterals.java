@@ -36,6 +36,10 @@ public final class OpenLiterals {
     private final Map<Integer, Hole> holes = new HashMap<>();
     private final Set<Object> sessionTexts = new HashSet<>();
     private final List<TypedLiteral> typed = new ArrayList<>(0);
+
+    /// Whether a literal behind [#readsSession] is no date, timestamp or interval.
+    private boolean hasOtherSessionText;
+
     private int closings;
 
     private boolean isRefused;
@@ -95,10 +99,16 @@ public final class OpenLiterals {
         return hole != null && arrays.get(parameter) && hole.element() == null ? null : hole;
     }
 
-    /// Whether the bound statement is good for one session at one moment only, since a literal was read
-    /// by its settings or by the clock: `'today'::date`.
-    public boolean readsSession() {
+    /// Whether a literal has a type that settings, the clock or the schema help to read.
+    private boolean readsSession() {
         return !sessionTexts.isEmpty();
+    }
+
+    /// Whether the literals have their values in every session and at all times, as
+    /// `date '2024-02-29'` has and `date 'today'` has not. Reads them again to find out.
+    public boolean areFixed() {
+        SessionFormat strictest = SessionFormat.DEFAULT.preferringOwnAbbreviations();
+        return !hasOtherSessionText && typed.stream().allMatch(each -> each.isFixed(strictest));
     }
 
     /// Whether a string is one of those behind [#readsSession].
@@ -213,6 +223,11 @@ public final class OpenLiterals {
         TypeKind kind = constant.type().kind();
         if (text != null && coercion.dependsOnSession() && !isPlain(kind)) {
             sessionTexts.add(text);
+            hasOtherSessionText |=
+                    switch (kind) {
+                        case DATE, TIMESTAMP, TIMESTAMPTZ, INTERVAL -> false;
+                        default -> true;
+                    };
             if (kind != TypeKind.OID) {
                 typed.add(new TypedLiteral(text, coercion, constant.value()));
             }

@@ -167,7 +167,7 @@ public final class PlanSpace {
     }
 
     private static boolean admits(String sql, OpenLiterals literals) {
-        return !literals.readsSession() && sql.length() <= TextKey.LENGTH_MAX;
+        return sql.length() <= TextKey.LENGTH_MAX && literals.areFixed();
     }
 
     private void put(StatementText text, Shape shape) {
