@@ -71,7 +71,7 @@ public final class CompiledPlan {
                         || evaluators.callsVolatileRoutine()
                         || reads.foundRoutine(routine ->
                                 routine.attributes().volatility() != Volatility.IMMUTABLE);
-        this.countBasis = CountBasis.of(physical, mayRunVolatileRoutine);
+        this.countBasis = CountBasis.of(physical, evaluators, mayRunVolatileRoutine);
     }
 
     public PhysicalPlan physical() {

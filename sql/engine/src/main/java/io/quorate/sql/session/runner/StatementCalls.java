@@ -308,7 +308,6 @@ record StatementCalls(
             return random().nextDouble();
         }
         requireGateway();
-        transactions().settlement().noteCarriedValue();
         return settings.random().next();
     }
 
@@ -332,7 +331,6 @@ record StatementCalls(
         // Clients and other sessions are told of some settings, but of no custom one.
         if (Settings.isCustom(name)) {
             requireGateway();
-            transactions().settlement().noteCarriedValue();
         } else {
             beginEffect();
         }

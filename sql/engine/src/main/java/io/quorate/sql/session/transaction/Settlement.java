@@ -151,8 +151,8 @@ public final class Settlement {
         isTagDurable = rows == 0 ? !faults.keeps(TxnFaults.Rule.EMPTY_COUNT_SETTLES) : isDurable;
     }
 
-    /// Holds the tag of the client's statement, which may pass a pending value through a parameter or
-    /// the session's state. A count by a key from there would reveal that value.
+    /// Holds the tag of the client's statement, which may pass a pending value through a parameter.
+    /// A count by a key from there would reveal that value.
     public void noteCarriedValue() {
         mayCarryValue = true;
     }

@@ -1,11 +1,15 @@
 package io.quorate.sql.exec.route;
 
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.exec.runtime.Evaluators;
+import io.quorate.sql.function.Volatility;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Set;
 
 /// What the number in a statement's command tag depends on. That decides whether the tag may be sent
 /// while a version that the transaction has locked is still pending.
@@ -21,9 +25,25 @@ public enum CountBasis {
     /// Possibly the values of the rows that it locks.
     LOCKED_VALUES;
 
+    /// The volatile functions whose calls no later statement can detect, and `nextval`, which
+    /// never waits.
+    private static final Set<String> HARMLESS_FUNCTIONS =
+            Set.of(
+                    "clock_timestamp",
+                    "timeofday",
+                    "gen_random_uuid",
+                    "uuidv4",
+                    "uuidv7",
+                    "nextval");
+
     /// @param runsRoutines whether it can run a trigger, or a routine that is not immutable
-    public static CountBasis of(PhysicalPlan plan, boolean runsRoutines) {
-        if (runsRoutines || plan.returnsRows()) {
+    public static CountBasis of(PhysicalPlan plan, Evaluators evaluators, boolean runsRoutines) {
+        // A pending value could choose the arguments of an effect, or whether it happens.
+        boolean seesRows =
+                !(plan.root() instanceof PlanNode.Insert plain && plain.conflict() == null);
+        if (runsRoutines
+                || plan.returnsRows()
+                || (seesRows && evaluators.calls(CountBasis::mayHaveEffect))) {
             return LOCKED_VALUES;
         }
         return switch (plan.root()) {
@@ -38,6 +58,11 @@ public enum CountBasis {
                     SingleRequest.isOneKey(scan) ? KEYS : SNAPSHOT;
             default -> LOCKED_VALUES;
         };
+    }
+
+    private static boolean mayHaveEffect(Callee callee) {
+        return callee.volatility() == Volatility.VOLATILE
+                && !HARMLESS_FUNCTIONS.contains(callee.name());
     }
 
     /// Whether an INSERT reads no table, and inserts or updates one row for each that it is given.

@@ -1,11 +1,14 @@
 package io.quorate.sql.exec.runtime;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.plan.LateGroupedPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import java.util.IdentityHashMap;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// The compiled forms of a plan's expressions. Immutable, and shared by all runs of the plan.
 public final class Evaluators {
@@ -33,6 +36,16 @@ public final class Evaluators {
         this.batching = batching;
         this.compiled = compiled;
         this.grouped = grouped;
+    }
+
+    /// Returns whether an expression of the plan calls a function that passes a test.
+    public boolean calls(Predicate<Callee> test) {
+        for (Scalar scalar : compiled.keySet()) {
+            if (Exprs.any(scalar.expr(), each -> Exprs.callsItself(each, test))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public boolean callsVolatileRoutine() {

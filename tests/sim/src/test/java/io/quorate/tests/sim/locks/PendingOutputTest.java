@@ -242,10 +242,26 @@ final class PendingOutputTest {
                         Case.goes(prepared + "EXECUTE put(:k)", "UPDATE 1"),
                         Case.settles(prepared + "EXECUTE put(:k + add(:k))", "UPDATE 1"),
                         Case.settles(
-                                "BEGIN / UPDATE t SET n = set_config('my.n', n::text, true)::int WHERE id = :k",
+                                LOCKED
+                                        + "UPDATE t SET n = set_config('my.n', n::text, true)::int WHERE id = :k",
+                                "UPDATE 1"),
+                        // An effect that is skipped tells as much as one that happens.
+                        Case.settles(
+                                LOCKED
+                                        + "UPDATE t SET n = CASE n WHEN 1 THEN set_config('my.n', '1', true)::int ELSE 0 END WHERE id = :k",
                                 "UPDATE 1"),
                         Case.settles(
-                                "SELECT setseed(0) / BEGIN / UPDATE t SET n = CASE n WHEN 1 THEN random() ELSE 0 END WHERE id = :k",
+                                LOCKED
+                                        + "UPDATE t SET n = CASE n WHEN 1 THEN pg_try_advisory_lock(:k)::int ELSE 0 END WHERE id = :k",
+                                "UPDATE 1"),
+                        Case.goes(
+                                LOCKED
+                                        + "UPDATE t SET n = length(clock_timestamp() || gen_random_uuid()::text) WHERE id = :k",
+                                "UPDATE 1"),
+                        Case.settles(
+                                "SELECT setseed(0) / "
+                                        + LOCKED
+                                        + "UPDATE t SET n = CASE n WHEN 1 THEN random() ELSE 0 END WHERE id = :k",
                                 "UPDATE 1"),
                         Case.settles(insert + "VALUES (:k + length(lo_get(7)))", "INSERT 0 1"),
                         Case.settles(
