@@ -283,9 +283,7 @@ public final class Deparser {
                             operand(like.operand(), like, 0),
                             operand(like.pattern(), like, 1));
             case Condition.Between between -> visit(Normalizer.comparisons(between));
-            case Condition.InList list
-                    when value instanceof Expr.InList bound && isScalar(bound.operand().type()) ->
-                    inList(list);
+            case Condition.InList list when hasOneOperator(list, value) -> inList(list);
             case Compound.Case branches
                     when branches.otherwise() == null
                             && value != null
@@ -496,6 +494,17 @@ public final class Deparser {
                         list.negated() ? Condition.Quantifier.ALL : Condition.Quantifier.ANY,
                         new Compound.ArrayConstructor(values, 0),
                         0);
+    }
+
+    /// Whether the list is bound as one built-in comparison of a scalar with all values.
+    private boolean hasOneOperator(Condition.InList list, @Nullable Expr bound) {
+        boolean isSingle =
+                bound instanceof Expr.Call
+                        && !(list.operand() instanceof Compound.Row)
+                        && !resolution.hasUserOperator(list);
+        return bound != null
+                && (bound instanceof Expr.InList || isSingle)
+                && isScalar(bound.children().getFirst().type());
     }
 
     private static boolean isScalar(SqlType type) {

@@ -3,8 +3,8 @@ package io.quorate.sql.plan;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.row.KeyConversion;
 import io.quorate.sql.row.TableRows;
-import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -95,13 +95,11 @@ public record IndexAccess(
                     : index.hashBuckets();
         }
 
-        /// Whether each column is only compared for equality with one operand.
+        /// Whether each column has only one constraint, which allows one value at most.
         public boolean isSingle() {
             for (int i = 0; i < columns.size(); i++) {
                 List<Constraint> column = columns.get(i);
-                if (column.size() != 1
-                        || column.getFirst().comparison() != KeyComparison.EQUAL
-                        || column.getFirst().operands().size() != 1) {
+                if (column.size() != 1 || !column.getFirst().isSingle()) {
                     return false;
                 }
             }
@@ -109,8 +107,16 @@ public record IndexAccess(
         }
     }
 
-    /// @param type of the operands, or of the array's elements
-    public record Constraint(KeyComparison comparison, List<Scalar> operands, SqlType type) {}
+    /// A comparison of one column of the index with operands.
+    public record Constraint(
+            KeyComparison comparison, List<Scalar> operands, KeyConversion conversion) {
+        /// Whether it is an equality that one value of the column satisfies at most.
+        public boolean isSingle() {
+            return comparison == KeyComparison.EQUAL
+                    && operands.size() == 1
+                    && conversion.equalValuesMax() == 1;
+        }
+    }
 
     public IndexAccess withConditions(List<Expr> newConditions) {
         return new IndexAccess(

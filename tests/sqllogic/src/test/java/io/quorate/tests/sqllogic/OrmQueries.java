@@ -18,6 +18,17 @@ final class OrmQueries {
         }
     }
 
+    /// Each takes a column and two values.
+    private static final List<String> SELECTIVE_FORMS =
+            List.of(
+                    "%s = %s",
+                    "%s = %s",
+                    "%s IN (%s, %s)",
+                    "%s BETWEEN %s AND %s",
+                    "%s = ANY (ARRAY[%s, %s])",
+                    "%s IN (VALUES (%s), (%s))",
+                    "(%1$s = %2$s OR %1$s = %3$s)");
+
     private final Chance random;
     private final List<Source> sources = new ArrayList<>();
     private final List<String> outputs = new ArrayList<>();
@@ -170,11 +181,10 @@ final class OrmQueries {
         OrmSchema.REFERENCES.stream()
                 .filter(each -> each.child().equals(source.table()))
                 .forEach(each -> columns.add(each.column()));
-        return source.alias()
-                + "."
-                + random.oneOf(columns)
-                + random.oneOf(" = %d", " = %d", " IN (%d, %d)", " BETWEEN %d AND %d")
-                        .formatted(value, value + 2);
+        String column = source.alias() + "." + random.oneOf(columns);
+        // Drivers often send another integer type than the column has.
+        String cast = List.of("", "::int8", "::int2").get(value % 3);
+        return random.oneOf(SELECTIVE_FORMS).formatted(column, value + cast, (value + 2) + cast);
     }
 
     private Step step(Source from) {

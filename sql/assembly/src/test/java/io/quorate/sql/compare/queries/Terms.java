@@ -219,11 +219,17 @@ final class Terms {
                             + " AND "
                             + of(kind, scope, depth)
                             + ")";
-            case 14, 15 ->
+            case 14 ->
                     "("
                             + one
                             + chance.oneOf(" IN (", " NOT IN (")
                             + list(kind, scope, depth)
+                            + "))";
+            case 15 ->
+                    "("
+                            + one
+                            + chance.oneOf(" IN (", " NOT IN (")
+                            + list(kind, scope, depth, castWithin(kind))
                             + "))";
             case 16 ->
                     "("
@@ -263,10 +269,26 @@ final class Terms {
         };
     }
 
+    /// Returns a cast to another type that the kind's values can be compared with.
+    private static String castWithin(Kind kind) {
+        return switch (kind) {
+            case INTEGER -> "::int8";
+            case NUMBER -> "::float8";
+            case TEXT -> "::varchar";
+            case DATE, MOMENT -> "::timestamptz";
+            case TRUTH -> "";
+        };
+    }
+
     private String list(Kind kind, Scope scope, int depth) {
+        return list(kind, scope, depth, "");
+    }
+
+    private String list(Kind kind, Scope scope, int depth, String cast) {
         List<String> values = new ArrayList<>();
         for (int i = chance.below(3); i >= 0; i--) {
-            values.add(chance.in100(70) ? constant(kind) : of(kind, scope, depth));
+            String value = chance.in100(70) ? constant(kind) : of(kind, scope, depth);
+            values.add(cast.isEmpty() ? value : "(" + value + ")" + cast);
         }
         return String.join(", ", values);
     }

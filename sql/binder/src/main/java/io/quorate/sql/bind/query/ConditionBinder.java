@@ -272,36 +272,66 @@ final class ConditionBinder {
                 expressions.bindAll(list.values()).stream()
                         .map(value -> SavedTids.beside(operand, value))
                         .toList();
-        List<SqlType> types = new ArrayList<>(List.of(operand.type()));
-        values.forEach(value -> types.add(value.type()));
-        SqlType common = CommonType.selectOrNull(types, coercer.rules());
-        if (hasUserOperator(list, operand, values, common)) {
+        SqlType ofAll = commonType(operand, values);
+        if (hasUserOperator(list, operand, values, ofAll)) {
             binding.repeat(operandSize, values.size() - 1, position);
-            return inByUserOperator(list, operand, values, common);
+            return inOneByOne(list, operand, values, values.size() > 1 ? ofAll : null);
         }
-        // A single value is compared as by `=`, which does not round it to `real`.
+        // As in PostgreSQL, only the values that read no column form a list. It is looked at first:
+        // where it decides, the others are not computed, and raise no errors.
+        List<Expr> fixed = new ArrayList<>();
+        List<Expr> others = new ArrayList<>();
+        values.forEach(value -> (Exprs.slots(value).isEmpty() ? fixed : others).add(value));
+        SqlType common =
+                others.isEmpty() ? ofAll : fixed.size() > 1 ? commonType(operand, fixed) : null;
         if (common == null
-                || (values.size() == 1 && common.kind() == TypeKind.FLOAT4)
                 || new CollatedComparisons(binding, position).mixesEqualities(list, common)) {
             binding.repeat(operandSize, values.size() - 1, position);
-            return inMixedList(operand, values, list.negated(), position);
+            return inOneByOne(list, operand, values, null);
         }
-        Callee equality = operators.builtIn("=", common, common, position);
+        Expr listed = inFixed(list, operand, fixed, common);
+        if (others.isEmpty()) {
+            return listed;
+        }
+        List<Expr> parts = new ArrayList<>(List.of(listed));
+        binding.repeat(operandSize, others.size(), position);
+        for (Expr value : others) {
+            parts.add(compare(list.negated() ? "<>" : "=", operand, value, position));
+        }
+        return list.negated() ? and(parts) : or(parts);
+    }
+
+    private @Nullable SqlType commonType(Expr operand, List<Expr> values) {
+        List<SqlType> types = new ArrayList<>(List.of(operand.type()));
+        values.forEach(value -> types.add(value.type()));
+        return CommonType.selectOrNull(types, coercer.rules());
+    }
+
+    /// Compares the operand with values of the common type, or with a single value of its own type.
+    /// The operator is resolved as for `=`, so the operand is cast only where `=` would cast it.
+    private Expr inFixed(Condition.InList list, Expr operand, List<Expr> values, SqlType common) {
+        int position = list.position();
+        SqlType listed = values.size() == 1 ? operandType(values.getFirst(), common) : common;
+        Callee equality = operators.builtIn("=", operandType(operand, common), listed, position);
         List<Expr> children = new ArrayList<>();
-        SqlType leftType = equality.argumentTypes().get(0);
-        children.add(coercer.toArgument(asNamed(operand, common, position), leftType, position));
+        children.add(
+                coercer.toArgument(
+                        asNamed(operand, common, position),
+                        equality.argumentTypes().getFirst(),
+                        position));
         for (Expr value : values) {
             children.add(
                     coercer.toArgument(
                             asNamed(value, common, position),
-                            equality.argumentTypes().get(1),
+                            equality.argumentTypes().getLast(),
                             position));
         }
-        Expr bound = inFixedFirst(new Expr.InList(equality, children, list.negated()), position);
-        if (!(bound instanceof Expr.InList)) {
-            binding.repeat(operandSize, bound.children().size() - 1, position);
-        }
-        return bound;
+        return new Expr.InList(equality, children, list.negated());
+    }
+
+    /// Arrays have operators only within one type.
+    private static SqlType operandType(Expr operand, SqlType common) {
+        return Coercer.isUnknown(operand) || common.isArray() ? common : operand.type();
     }
 
     /// Several values are compared as of their common type, if they have one. NOT IN uses `<>`.
@@ -316,16 +346,15 @@ final class ConditionBinder {
                 .anyMatch(value -> operators.isUserDefined(name, left, operators.operand(value)));
     }
 
-    /// An [Expr.InList] stands for built-in equality, so this makes one comparison for each value.
-    private Expr inByUserOperator(
+    /// Makes one comparison for each value. An [Expr.InList] has only one operator, a built-in one.
+    ///
+    /// @param common the type to give to the values; null if each keeps its own
+    private Expr inOneByOne(
             Condition.InList list, Expr operand, List<Expr> values, @Nullable SqlType common) {
         int position = list.position();
         List<Expr> comparisons = new ArrayList<>();
         for (Expr value : values) {
-            Expr right =
-                    common != null && values.size() > 1
-                            ? coercer.toArgument(value, common, position)
-                            : value;
+            Expr right = common == null ? value : coercer.toArgument(value, common, position);
             comparisons.add(compare(list.negated() ? "<>" : "=", operand, right, position));
         }
         if (comparisons.stream().anyMatch(Exprs::hasSideEffects)) {
@@ -339,34 +368,6 @@ final class ConditionBinder {
         return common.kind() == TypeKind.OID && Coercer.isUnknown(value)
                 ? coercer.toArgument(value, common, position)
                 : value;
-    }
-
-    /// Values that are the same for all rows are looked at first, as PostgreSQL does: where they decide, the
-    /// others are not computed, and make no mistakes.
-    private Expr inFixedFirst(Expr.InList list, int position) {
-        List<Expr> fixed = new ArrayList<>(List.of(list.operand()));
-        List<Expr> others = new ArrayList<>();
-        for (Expr value : list.values()) {
-            (Exprs.slots(value).isEmpty() ? fixed : others).add(value);
-        }
-        if (fixed.size() < 3 || others.isEmpty()) {
-            return list;
-        }
-        List<Expr> parts = new ArrayList<>();
-        parts.add(new Expr.InList(list.equality(), fixed, list.negated()));
-        for (Expr value : others) {
-            parts.add(compare(list.negated() ? "<>" : "=", list.operand(), value, position));
-        }
-        return list.negated() ? new Expr.And(parts) : new Expr.Or(parts);
-    }
-
-    /// Types that have nothing in common may still be comparable one by one.
-    private Expr inMixedList(Expr operand, List<Expr> values, boolean negated, int position) {
-        List<Expr> equalities = new ArrayList<>();
-        for (Expr value : values) {
-            equalities.add(compare("=", operand, value, position));
-        }
-        return anyOf(equalities, negated);
     }
 
     /// An IN list as comparisons, each of which evaluates the operand. Padding would repeat its side effects.

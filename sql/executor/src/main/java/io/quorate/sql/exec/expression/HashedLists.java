@@ -1,8 +1,11 @@
 package io.quorate.sql.exec.expression;
 
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.EqualityList;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.row.KeyConversion;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.value.Tids;
@@ -17,14 +20,19 @@ final class HashedLists {
     ///
     /// @param children compiled from those of the list
     static @Nullable Evaluator inList(Expr.InList list, Evaluator[] children) {
-        SqlType type = EqualityList.hashType(list.equality());
+        SqlType type = hashType(list.equality());
         if (type == null
                 || list.values().size() < Expr.InList.HASHED_SIZE
                 || !list.values().stream().allMatch(EqualityList::isFixed)) {
             return null;
         }
         SqlType[] types = {type};
-        Evaluator[] operand = {children[0]};
+        KeyConversion conversion = new KeyConversion(type, list.operand().type());
+        Evaluator[] operand = {
+            conversion.changesValues()
+                    ? (frame, row) -> probe(conversion, children[0].evaluate(frame, row), frame)
+                    : children[0]
+        };
         Evaluator found;
         if (list.values().stream().allMatch(Expr.Constant.class::isInstance)) {
             ValueSet set =
@@ -38,6 +46,24 @@ final class HashedLists {
             found = lookup(types, operand, Arrays.copyOfRange(children, 1, children.length));
         }
         return list.negated() ? Conditions.not(found) : found;
+    }
+
+    /// Returns the type by which the values on the right of `=` or `<>` are hashed, and to which
+    /// the left operand widens; null if there is none.
+    private static @Nullable SqlType hashType(Callee comparison) {
+        SqlType values = comparison.argumentTypes().getLast();
+        SqlType wider = KeyConversion.widerOf(comparison.argumentTypes().getFirst(), values);
+        return wider != null && !wider.kind().isInteger() && wider.sameTypeAs(values)
+                ? wider
+                : EqualityList.hashType(comparison);
+    }
+
+    /// Returns the operand as a value of the type of the set.
+    private static @Nullable Object probe(
+            KeyConversion conversion, @Nullable Object operand, Frame frame) {
+        return operand == null || !conversion.changesValues()
+                ? operand
+                : conversion.widened(operand, () -> frame.call().format().zone());
     }
 
     /// Whether the operands equal a row of values. Those are computed and hashed once in a statement.
@@ -56,11 +82,12 @@ final class HashedLists {
             Expr.QuantifiedArray expr, Evaluator left, Evaluator array) {
         SqlType type =
                 expr.operator().isOperator(expr.all() ? "<>" : "=")
-                        ? EqualityList.hashType(expr.operator())
+                        ? hashType(expr.operator())
                         : null;
         if (type == null) {
             return null;
         }
+        KeyConversion conversion = new KeyConversion(type, expr.left().type());
         boolean isFixed = EqualityList.isFixed(expr.array()) || isFixedRowKeys(expr.array());
         Object key = new Object();
         return (frame, row) -> {
@@ -74,7 +101,8 @@ final class HashedLists {
             if (set == null) {
                 return Conditions.compareEach(expr, operand, elements, frame);
             }
-            Boolean found = set.contains(new @Nullable Object[] {operand});
+            Boolean found =
+                    set.contains(new @Nullable Object[] {probe(conversion, operand, frame)});
             return expr.all() ? Conditions.negated(found) : found;
         };
     }

@@ -13,9 +13,10 @@ import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.TableKeys;
-import io.quorate.sql.row.KeyBracket;
 import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.row.KeyConversion;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -49,7 +50,7 @@ final class KeyAccesses {
                 }
                 columns.add(known);
                 // Lists in two columns would multiply.
-                if (known.stream().noneMatch(Access::isOneValue)) {
+                if (known.stream().noneMatch(Constraint::isSingle)) {
                     break;
                 }
             }
@@ -71,13 +72,9 @@ final class KeyAccesses {
                 operands.add(Scalar.of(expr));
             }
             if (constraint.comparison() != KeyComparison.NOT_NULL) {
-                known.add(new Constraint(constraint.comparison(), operands, constraint.type()));
+                known.add(
+                        new Constraint(constraint.comparison(), operands, constraint.conversion()));
             }
-        }
-
-        private static boolean isOneValue(Constraint constraint) {
-            return constraint.comparison() == KeyComparison.EQUAL
-                    && constraint.operands().size() == 1;
         }
     }
 
@@ -216,14 +213,16 @@ final class KeyAccesses {
         List<List<Constraint>> columns = new ArrayList<>();
         for (ColumnDescriptor source : sources.subList(0, index.columnIds().size())) {
             Expr value = values.apply(source);
-            if (value == null
-                    || !KeyBracket.supports(rows.typeOf(index, columns.size()), value.type())) {
+            SqlType type = rows.typeOf(index, columns.size());
+            if (value == null || !KeyConversion.supports(type, value.type())) {
                 break;
             }
             columns.add(
                     List.of(
                             new Constraint(
-                                    KeyComparison.EQUAL, List.of(Scalar.of(value)), value.type())));
+                                    KeyComparison.EQUAL,
+                                    List.of(Scalar.of(value)),
+                                    new KeyConversion(type, value.type()))));
         }
         return new Access(rows, new Span(index, columns, false));
     }

@@ -12,14 +12,15 @@ import io.quorate.sql.plan.IndexAccess.Constraint;
 import io.quorate.sql.plan.IndexAccess.Span;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.row.Buckets;
-import io.quorate.sql.row.KeyBracket;
 import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.row.KeyConversion;
 import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.value.Tids;
+import io.quorate.sql.type.zone.Zone;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -145,7 +146,10 @@ public final class KeyRanges {
         for (int column = 0; column < values.length; column++) {
             Constraint constraint = span.columns().get(column).getFirst();
             Object operand = frame.evaluate(constraint.operands().getFirst(), row);
-            values[column] = operand == null ? null : bracket(column, constraint, operand).equal();
+            values[column] =
+                    operand == null
+                            ? null
+                            : constraint.conversion().equalValue(operand, this::zone);
             canMatch &= values[column] != null;
         }
         if (!canMatch) {
@@ -202,7 +206,9 @@ public final class KeyRanges {
                 if (each instanceof ByteSlice given) {
                     Tids.requireRow(given);
                     ByteSlice key =
-                            named.type().sameTypeAs(SqlType.TID) ? Tids.keyOf(given) : given;
+                            named.conversion().operand().sameTypeAs(SqlType.TID)
+                                    ? Tids.keyOf(given)
+                                    : given;
                     if (table.contains(key)) {
                         keys.add(key);
                     }
@@ -278,27 +284,18 @@ public final class KeyRanges {
             parts.add(part(column, null));
         }
         for (Scalar operand : constraint.operands()) {
-            Object value = frame.evaluate(operand, row);
-            if (constraint.comparison() == KeyComparison.ELEMENT
-                    && value instanceof SqlArray array) {
-                for (int i = 0; i < array.size(); i++) {
-                    Cancellation.step();
-                    StatementMemory.need(KEY_BYTES * parts.size());
-                    addEqual(column, constraint, array.get(i), parts);
-                }
-            } else {
-                addEqual(column, constraint, value, parts);
-            }
+            constraint
+                    .conversion()
+                    .forEachEqual(
+                            constraint.comparison(),
+                            frame.evaluate(operand, row),
+                            this::zone,
+                            value -> {
+                                StatementMemory.need(KEY_BYTES * parts.size());
+                                parts.add(part(column, value));
+                            });
         }
         return parts;
-    }
-
-    private void addEqual(
-            int column, Constraint constraint, @Nullable Object operand, Set<ByteSlice> parts) {
-        Object value = operand == null ? null : bracket(column, constraint, operand).equal();
-        if (value != null) {
-            parts.add(part(column, value));
-        }
     }
 
     private KeyRange bound(int column, Constraint constraint) {
@@ -310,26 +307,19 @@ public final class KeyRanges {
         if (operand == null) {
             return NOTHING;
         }
-        boolean lower = comparison == KeyComparison.GREATER || comparison == KeyComparison.AT_LEAST;
-        boolean inclusive =
-                comparison == KeyComparison.AT_MOST || comparison == KeyComparison.AT_LEAST;
-        KeyBracket bracket = bracket(column, constraint, operand);
-        Object value = lower == inclusive ? bracket.ceiling() : bracket.floor();
-        if (value == null) {
+        KeyConversion.Bound bound = constraint.conversion().bound(comparison, operand, this::zone);
+        boolean inclusive = bound.inclusive();
+        if (bound.value() == null) {
             return inclusive ? NOTHING : KeyRange.ALL;
         }
-        KeyRange equal = KeyRange.prefix(part(column, value));
-        return lower != span.index().orders().get(column).descending()
+        KeyRange equal = KeyRange.prefix(part(column, bound.value()));
+        return bound.lower() != span.index().orders().get(column).descending()
                 ? new KeyRange(inclusive ? equal.start() : endOf(equal), null)
                 : new KeyRange(ByteSlice.EMPTY, inclusive ? equal.end() : equal.start());
     }
 
-    private KeyBracket bracket(int column, Constraint constraint, Object operand) {
-        return KeyBracket.of(
-                rows.typeOf(span.index(), column),
-                constraint.type(),
-                operand,
-                () -> frame.call().format().zone());
+    private Zone zone() {
+        return frame.call().format().zone();
     }
 
     private ByteSlice part(int column, @Nullable Object value) {

@@ -2,6 +2,7 @@ package io.quorate.sql.optimize.metadata;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.row.KeyConversion;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.value.Datums;
@@ -15,18 +16,24 @@ import org.jspecify.annotations.Nullable;
 public record Equality(Expr.Call call, int side) {
     /// Null for a conjunct of another form. Prefers the first operand as the column.
     public static @Nullable Equality of(Expr conjunct) {
-        if (!(conjunct instanceof Expr.Call call) || hashType(call) == null) {
+        if (!(conjunct instanceof Expr.Call call) || !hashesAsItIs(call)) {
             return null;
         }
         Equality first = new Equality(call, 0);
         return first.hasColumn() ? first : first.mirrored();
     }
 
-    /// The type by which both operands of an equality hash alike; null for any other call.
+    private static boolean hashesAsItIs(Expr.Call call) {
+        List<SqlType> types = call.callee().argumentTypes();
+        return call.callee().isOperator("=")
+                && Datums.commonHashType(types.get(0), types.get(1)) != null;
+    }
+
+    /// The type in which a join hashes both operands of an equality; null for any other call.
     public static @Nullable SqlType hashType(Expr.Call call) {
         List<SqlType> types = call.callee().argumentTypes();
         return call.callee().isOperator("=")
-                ? Datums.commonHashType(types.get(0), types.get(1))
+                ? KeyConversion.widerOf(types.get(0), types.get(1))
                 : null;
     }
 

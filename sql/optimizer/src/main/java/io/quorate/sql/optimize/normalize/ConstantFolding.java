@@ -89,8 +89,15 @@ public final class ConstantFolding {
                         each ->
                                 each instanceof Expr.ColumnRef
                                         || each instanceof Expr.Row
-                                        || Exprs.returnsSet(each))
+                                        || Exprs.returnsSet(each)
+                                        || hidesFailure(each))
                 && Parameters.decide(expr);
+    }
+
+    /// Whether a NULL operand decides a call that folding has kept, because another operand may
+    /// fail. The test of a [Fact] would skip that operand.
+    private static boolean hidesFailure(Expr expr) {
+        return (expr instanceof Expr.Call || expr instanceof Expr.InList) && Certainty.isNull(expr);
     }
 
     /// The value of a folded condition if that is known; else the condition.

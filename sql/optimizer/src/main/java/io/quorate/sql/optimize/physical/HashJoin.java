@@ -31,6 +31,7 @@ record HashJoin(JoinSides sides, List<Key> keys, List<Expr> residual) implements
     /// Of two plans that cost the same, the one in the query's order wins.
     private static final double SWAP_PENALTY = 1.001;
 
+    /// The operands of an equality, [widened][WidenedKeys#widened] to the type.
     record Key(Expr outer, Expr inner, SqlType type) {}
 
     /// @param hashes false for a nested loop in any case
@@ -58,7 +59,11 @@ record HashJoin(JoinSides sides, List<Key> keys, List<Expr> residual) implements
             return null;
         }
         int outer = Slots.isOn(call.children().getFirst(), 0, outerWidth) ? 0 : 1;
-        Key key = new Key(call.children().get(outer), call.children().get(1 - outer), type);
+        Key key =
+                new Key(
+                        WidenedKeys.widened(call.children().get(outer), type),
+                        WidenedKeys.widened(call.children().get(1 - outer), type),
+                        type);
         return Slots.isOn(key.outer(), 0, outerWidth)
                         && Slots.isOn(key.inner(), outerWidth, Integer.MAX_VALUE)
                 ? key
@@ -90,7 +95,11 @@ record HashJoin(JoinSides sides, List<Key> keys, List<Expr> residual) implements
     @Override
     public @Nullable Cost stagedCost() {
         boolean broadcasts = sides.kind() != JoinKind.RIGHT && sides.kind() != JoinKind.FULL;
-        return !keys.isEmpty() && sides.conjuncts().stream().allMatch(Distribution::isPortable)
+        return !keys.isEmpty()
+                        && keys.stream()
+                                .flatMap(key -> Stream.of(key.outer(), key.inner()))
+                                .allMatch(Distribution::isPortable)
+                        && sides.conjuncts().stream().allMatch(Distribution::isPortable)
                 ? CostModel.stagedJoin(
                         cost(Requirement.NONE),
                         Metadata.rows(sides.outer()),

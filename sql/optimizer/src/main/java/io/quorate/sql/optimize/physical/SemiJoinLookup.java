@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param keys over the subquery's row
 /// @param lookup over the keys followed by the outer side's row
 record SemiJoinLookup(JoinSides sides, List<Expr> keys, Lookup lookup) implements PhysicalOperator {
-    /// Every conjunct must be an equality within one type family, so that no outer row matches two
-    /// distinct keys.
+    /// Every conjunct must be an equality within one type family. The keys are made distinct in its
+    /// wider type, so no outer row matches two of them.
     static List<SemiJoinLookup> all(JoinSides sides, Lookups lookups) {
         if (sides.kind() != JoinKind.SEMI) {
             return List.of();
@@ -38,12 +38,9 @@ record SemiJoinLookup(JoinSides sides, List<Expr> keys, Lookup lookup) implement
             if (key == null || Exprs.containsSubquery(conjunct)) {
                 return List.of();
             }
-            List<Expr> operands =
-                    List.of(
-                            Exprs.shift(key.outer(), keyCount),
-                            new Expr.ColumnRef(keys.size(), key.inner().type()));
-            boolean outerFirst = conjunct.children().getFirst() == key.outer();
-            equalities.add(conjunct.withChildren(outerFirst ? operands : operands.reversed()));
+            Expr.ColumnRef column = new Expr.ColumnRef(keys.size(), key.inner().type());
+            equalities.add(
+                    WidenedKeys.overKeys(conjunct, sides.outerWidth(), column, false, keyCount));
             keys.add(Exprs.shift(key.inner(), -sides.outerWidth()));
         }
         return lookups.into(sides.outer(), keyCount, equalities).stream()

@@ -79,7 +79,7 @@ final class SubtreeLookup implements Lookup {
             HashJoin.Key key =
                     Exprs.containsSubquery(conjunct) ? null : HashJoin.key(conjunct, outerWidth);
             if (key == null
-                    || single.targets(inner, List.of(overKeys(conjunct, key, 0, 1 - outerWidth)))
+                    || single.targets(inner, List.of(overKeys(conjunct, key, outerWidth, 0, 1)))
                             .isEmpty()) {
                 residual.add(conjunct);
             } else {
@@ -95,7 +95,7 @@ final class SubtreeLookup implements Lookup {
         SubtreeLookup lookup = new SubtreeLookup(inner, outerWidth, keys, residual, rules, lookups);
         for (int i = 0; i < keys.size(); i++) {
             lookup.equalities.add(
-                    overKeys(passing.get(i), keys.get(i), i, keys.size() - outerWidth));
+                    overKeys(passing.get(i), keys.get(i), outerWidth, i, keys.size()));
         }
         for (KeyPushdown.Target target : lookup.pushdown.targets(inner, lookup.equalities)) {
             DoubleFunction<Cost> cost =
@@ -108,14 +108,10 @@ final class SubtreeLookup implements Lookup {
     }
 
     /// The conjunct with a column of the keys in place of its outer operand.
-    @SuppressWarnings("ReferenceEquality")
-    private static Expr overKeys(Expr conjunct, HashJoin.Key key, int keySlot, int innerShift) {
-        List<Expr> operands =
-                List.of(
-                        new Expr.ColumnRef(keySlot, key.outer().type()),
-                        Exprs.shift(key.inner(), innerShift));
-        return conjunct.withChildren(
-                conjunct.children().getFirst() == key.outer() ? operands : operands.reversed());
+    private static Expr overKeys(
+            Expr conjunct, HashJoin.Key key, int outerWidth, int keySlot, int keyWidth) {
+        Expr.ColumnRef column = new Expr.ColumnRef(keySlot, key.outer().type());
+        return WidenedKeys.overKeys(conjunct, outerWidth, column, true, keyWidth - outerWidth);
     }
 
     @Override

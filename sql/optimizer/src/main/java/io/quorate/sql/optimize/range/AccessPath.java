@@ -188,7 +188,7 @@ public final class AccessPath {
                         new IndexAccess.Constraint(
                                 atom.comparison(),
                                 atom.operands().stream().map(compiler).toList(),
-                                atom.type());
+                                atom.conversion());
         List<IndexAccess.Span> planned = new ArrayList<>();
         for (Span span : spans) {
             List<List<IndexAccess.Constraint>> columns = new ArrayList<>();

@@ -3,16 +3,20 @@ package io.quorate.sql.optimize.range;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.optimize.normalize.Parameters;
 import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.row.KeyConversion;
 import io.quorate.sql.type.SqlArray;
-import io.quorate.sql.type.SqlType;
 import java.util.List;
 
 /// A comparison of one index column with values that are known before the scan.
 ///
 /// @param column its position in the index
-/// @param type of the operands, or of the array's elements
 /// @param source the same as a predicate, for estimates
-record Atom(int column, KeyComparison comparison, List<Expr> operands, SqlType type, Expr source) {
+record Atom(
+        int column,
+        KeyComparison comparison,
+        List<Expr> operands,
+        KeyConversion conversion,
+        Expr source) {
     private static final int ASSUMED_ELEMENTS = 10;
 
     /// Whether it leaves the column one value at most.
@@ -22,6 +26,10 @@ record Atom(int column, KeyComparison comparison, List<Expr> operands, SqlType t
 
     /// About how many values it names.
     int values() {
+        return operandCount() * conversion.equalValuesMax();
+    }
+
+    private int operandCount() {
         if (comparison != KeyComparison.ELEMENT) {
             return Math.max(1, operands.size());
         }

@@ -4,7 +4,7 @@ import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.partition.PartitionMap;
-import io.quorate.sql.row.KeyBracket;
+import io.quorate.sql.row.KeyConversion;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ record KeyColumn(Expr value, boolean notNull, ColumnOrder order) {
         return operand.equals(value)
                 || (operand instanceof Expr.Cast cast
                         && cast.coercion().isIdentity()
-                        && KeyBracket.supports(value.type(), cast.type())
+                        && KeyConversion.supports(value.type(), cast.type())
                         && holds(cast.operand()));
     }
 }

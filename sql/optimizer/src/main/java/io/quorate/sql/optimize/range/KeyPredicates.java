@@ -5,8 +5,8 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.optimize.range.TextPrefixes.Bound;
-import io.quorate.sql.row.KeyBracket;
 import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.row.KeyConversion;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class KeyPredicates {
     List<Term> terms(Expr predicate) {
         return switch (predicate) {
             case Expr.And and -> allOf(and.children());
-            case Expr.Or or -> anyOf(or.children());
+            case Expr.Or or -> asList(anyOf(or.children()), or);
             case Expr.RowCompare compare -> anyOf(alternatives(compare));
             default -> {
                 for (int column = 0; column < columns.size(); column++) {
@@ -71,6 +71,35 @@ final class KeyPredicates {
             }
         }
         return terms.isEmpty() ? OPAQUE : terms;
+    }
+
+    /// Makes one term of `a = x OR a = y`, as of `a IN (x, y)`. Returns other terms as they are.
+    private static List<Term> asList(List<Term> terms, Expr source) {
+        Atom first = null;
+        List<Expr> operands = new ArrayList<>();
+        for (Term term : terms) {
+            Atom atom = term.exact() && term.atoms().size() == 1 ? term.atoms().getFirst() : null;
+            if (atom == null || atom.comparison() != KeyComparison.EQUAL) {
+                return terms;
+            }
+            first = first == null ? atom : first;
+            if (atom.column() != first.column() || !atom.conversion().equals(first.conversion())) {
+                return terms;
+            }
+            operands.addAll(atom.operands());
+        }
+        return first == null
+                ? terms
+                : List.of(
+                        new Term(
+                                List.of(
+                                        new Atom(
+                                                first.column(),
+                                                KeyComparison.EQUAL,
+                                                operands,
+                                                first.conversion(),
+                                                source)),
+                                true));
     }
 
     static boolean isNeverTrue(Expr predicate) {
@@ -226,26 +255,12 @@ final class KeyPredicates {
     private Term compared(
             int column, KeyComparison comparison, List<Expr> operands, SqlType type, Expr source) {
         SqlType columnType = columns.get(column).expr().type();
-        if (!KeyBracket.supports(columnType, type) || !operands.stream().allMatch(isGiven)) {
+        if (!KeyConversion.supports(columnType, type) || !operands.stream().allMatch(isGiven)) {
             return Term.OPAQUE;
         }
-        if (KeyBracket.isExact(columnType, type)) {
-            return new Term(List.of(new Atom(column, comparison, operands, type, source)), true);
-        }
-        List<KeyComparison> widened =
-                switch (comparison) {
-                    case LESS, AT_MOST -> List.of(KeyComparison.AT_MOST);
-                    case GREATER, AT_LEAST -> List.of(KeyComparison.AT_LEAST);
-                    case EQUAL ->
-                            operands.size() == 1
-                                    ? List.of(KeyComparison.AT_LEAST, KeyComparison.AT_MOST)
-                                    : List.of();
-                    case ELEMENT, IS_NULL, NOT_NULL -> List.of();
-                };
+        KeyConversion conversion = new KeyConversion(columnType, type);
         return new Term(
-                widened.stream()
-                        .map(each -> new Atom(column, each, operands, type, source))
-                        .toList(),
-                false);
+                List.of(new Atom(column, comparison, operands, conversion, source)),
+                comparison.isEquality() || conversion.keepsOrder());
     }
 }

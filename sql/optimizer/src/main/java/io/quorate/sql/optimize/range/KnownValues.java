@@ -4,10 +4,9 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.expression.Folding;
-import io.quorate.sql.row.KeyBracket;
+import io.quorate.sql.row.KeyConversion;
 import io.quorate.sql.type.SessionFormat;
-import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.zone.Zone;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the operands that partitions are chosen by, as far as they are known before a statement runs. For one thread.
@@ -70,15 +69,16 @@ public final class KnownValues {
                 : Folding.tryCompute(closed, format);
     }
 
-    /// Null if that takes the time zone, and it is unknown.
-    @Nullable KeyBracket bracket(SqlType column, SqlType operand, Object value) {
-        if (format == null
-                && (column.kind() == TypeKind.TIMESTAMPTZ)
-                        != (operand.kind() == TypeKind.TIMESTAMPTZ)) {
+    /// Whether the conversion can be made: the time zone is known, or it needs none.
+    boolean allows(KeyConversion conversion) {
+        if (format == null && conversion.needsZone()) {
             misses++;
-            return null;
+            return false;
         }
-        return KeyBracket.of(
-                column, operand, value, () -> Check.present(format, "the zone is known").zone());
+        return true;
+    }
+
+    Zone zone() {
+        return Check.present(format, "the zone is known").zone();
     }
 }

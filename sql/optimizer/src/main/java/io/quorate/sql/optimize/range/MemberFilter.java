@@ -126,7 +126,8 @@ public final class MemberFilter {
         List<Atom> atoms = new ArrayList<>();
         for (Atom atom : term.atoms()) {
             if (isLate(atom)
-                    || (atom.comparison() != KeyComparison.ELEMENT && atom.values() == 1)) {
+                    || (atom.comparison() != KeyComparison.ELEMENT
+                            && atom.operands().size() <= 1)) {
                 List<Expr> parameters = new ArrayList<>();
                 for (Expr operand : atom.operands()) {
                     parameters.add(new Expr.Parameter(operands.size(), operand.type()));
@@ -137,7 +138,7 @@ public final class MemberFilter {
                                 atom.column(),
                                 atom.comparison(),
                                 parameters,
-                                atom.type(),
+                                atom.conversion(),
                                 atom.source()));
             }
         }

@@ -9,10 +9,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.partition.PartitionMap;
 import io.quorate.sql.partition.PartitionMap.End;
-import io.quorate.sql.row.KeyBracket;
 import io.quorate.sql.row.KeyComparison;
-import io.quorate.sql.type.SqlArray;
-import io.quorate.sql.type.SqlType;
+import io.quorate.sql.row.KeyConversion;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -113,7 +111,6 @@ public final class PartitionFilter {
         BitSet slots = map.allSlots();
         List<Object> prefix = new ArrayList<>();
         for (int column = 0; column == prefix.size() && column < map.types().size(); column++) {
-            SqlType type = map.types().get(column);
             Object only = null;
             for (Atom atom : term.atoms()) {
                 if (atom.column() != column) {
@@ -121,7 +118,7 @@ public final class PartitionFilter {
                 }
                 BitSet allowed = new BitSet();
                 List<@Nullable Object> values =
-                        atom.comparison().isDiscrete() ? values(atom, type, known) : null;
+                        atom.comparison().isDiscrete() ? values(atom, known) : null;
                 if (values != null) {
                     for (Object value : values) {
                         if (value == null) {
@@ -157,21 +154,16 @@ public final class PartitionFilter {
         if (operand == null || operand.value() == null) {
             return operand != null;
         }
-        KeyBracket bracket =
-                known.bracket(map.types().get(atom.column()), atom.type(), operand.value());
-        boolean lower = comparison == KeyComparison.GREATER || comparison == KeyComparison.AT_LEAST;
-        boolean inclusive =
-                comparison == KeyComparison.AT_MOST || comparison == KeyComparison.AT_LEAST;
-        Object value =
-                bracket == null ? null : lower == inclusive ? bracket.ceiling() : bracket.floor();
-        if (value == null) {
+        if (!known.allows(atom.conversion())) {
             return false;
         }
-        map.addRange(
-                prefix,
-                lower ? new End(value, inclusive) : null,
-                lower ? null : new End(value, inclusive),
-                slots);
+        KeyConversion.Bound bound =
+                atom.conversion().bound(comparison, operand.value(), known::zone);
+        if (bound.value() == null) {
+            return false;
+        }
+        End end = new End(bound.value(), bound.inclusive());
+        map.addRange(prefix, bound.lower() ? end : null, bound.lower() ? null : end, slots);
         return true;
     }
 
@@ -182,7 +174,7 @@ public final class PartitionFilter {
             List<@Nullable Object> values = null;
             for (Atom atom : term.atoms()) {
                 if (values == null && atom.column() == column && atom.comparison().isDiscrete()) {
-                    values = values(atom, map.types().get(column), known);
+                    values = values(atom, known);
                 }
             }
             if (values == null
@@ -207,34 +199,18 @@ public final class PartitionFilter {
     }
 
     /// The values of the column that a discrete atom allows, with null for IS NULL; null if they are unknown.
-    private static @Nullable List<@Nullable Object> values(
-            Atom atom, SqlType column, KnownValues known) {
+    private static @Nullable List<@Nullable Object> values(Atom atom, KnownValues known) {
         List<@Nullable Object> values = new ArrayList<>(1);
         if (atom.comparison() == KeyComparison.IS_NULL) {
             values.add(null);
         }
         for (Expr operand : atom.operands()) {
             Expr.Constant constant = known.of(operand);
-            if (constant == null) {
+            if (constant == null || !known.allows(atom.conversion())) {
                 return null;
             }
-            SqlArray array =
-                    atom.comparison() == KeyComparison.ELEMENT
-                                    && constant.value() instanceof SqlArray all
-                            ? all
-                            : null;
-            for (int i = 0; i < (array == null ? 1 : array.size()); i++) {
-                Cancellation.step();
-                Object value = array == null ? constant.value() : array.get(i);
-                KeyBracket bracket =
-                        value == null ? null : known.bracket(column, atom.type(), value);
-                if (value != null && bracket == null) {
-                    return null;
-                }
-                if (bracket != null && bracket.equal() != null) {
-                    values.add(bracket.equal());
-                }
-            }
+            atom.conversion()
+                    .forEachEqual(atom.comparison(), constant.value(), known::zone, values::add);
         }
         return values;
     }
