@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.metadata.EqualColumns;
 import io.quorate.sql.optimize.metadata.Equality;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.RowCounts;
@@ -15,6 +16,7 @@ import io.quorate.sql.optimize.rel.Nodes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +44,9 @@ final class JoinEstimator {
 
     private record LookupKey(int input, BitSet edges) {}
 
+    private static final Comparator<Edge> LEAST_SELECTIVE_FIRST =
+            Comparator.comparingDouble(Edge::selectivity).reversed();
+
     private final JoinGraph graph;
     private final MultiJoin row;
     private final InputCosts costs;
@@ -56,12 +61,22 @@ final class JoinEstimator {
     /// The selectivity of the filters that read one input alone.
     private final double[] ownSelectivities;
 
+    /// The classes of equal columns within the inputs; null if no equality follows from others.
+    private final @Nullable EqualColumns equalWithinInputs;
+
+    /// The selectivities of the parts of edges that remain without their implied equalities.
+    private final Map<List<Expr>, Double> partSelectivities = new HashMap<>();
+
     /// @param row the graph's inputs side by side
     JoinEstimator(JoinGraph graph, MultiJoin row, InputCosts costs) {
         this.graph = graph;
         this.row = row;
         this.costs = costs;
         int count = graph.inputs().size();
+        List<Expr> all = new ArrayList<>(graph.conjuncts());
+        graph.inputs().forEach(input -> all.addAll(input.conjuncts()));
+        EqualColumns equal = EqualColumns.ofInputs(row);
+        equalWithinInputs = equal.copy().add(all).size() < all.size() ? equal : null;
         for (JoinGraph.Input input : graph.inputs()) {
             BitSet needed = row.inputsOf(Exprs.and(input.conjuncts()));
             needed.clear(edges.size());
@@ -149,14 +164,13 @@ final class JoinEstimator {
         ImmutableBitSet inputs = left.inputs().union(right.inputs());
         BitSet completed = (BitSet) left.edges().clone();
         completed.and(right.edges());
-        double selectivity = ownSelectivity(left) * ownSelectivity(right);
         for (int i = completed.nextSetBit(0); i >= 0; i = completed.nextSetBit(i + 1)) {
-            if (inputs.contains(edges.get(i).inputs())) {
-                selectivity *= edges.get(i).selectivity();
-            } else {
+            if (!inputs.contains(edges.get(i).inputs())) {
                 completed.clear(i);
             }
         }
+        double selectivity =
+                ownSelectivity(left) * ownSelectivity(right) * selectivity(completed, left, right);
         double rows = left.rows() * right.rows();
         if (kind != JoinKind.INNER) {
             rows =
@@ -164,7 +178,8 @@ final class JoinEstimator {
                             kind,
                             left.rows(),
                             right.rows(),
-                            edges.get(right.firstInput()).selectivity());
+                            selectivity(
+                                    edges.get(right.firstInput()), kind, equalWithin(left, right)));
             completed.clear();
             completed.set(right.firstInput());
         } else if (completed.isEmpty() && !crosses) {
@@ -183,6 +198,51 @@ final class JoinEstimator {
                 new JoinTree.Pair(left, right, Double.isFinite(intoRight)),
                 RowCounts.bounded(rows * selectivity),
                 cost);
+    }
+
+    /// Multiplies the selectivities of the edges that a join completes. As in [Selectivities], the
+    /// least selective come first, and an equality that follows from earlier ones does not count.
+    private double selectivity(BitSet completed, JoinTree left, JoinTree right) {
+        List<Edge> sorted = new ArrayList<>();
+        for (int i = completed.nextSetBit(0); i >= 0; i = completed.nextSetBit(i + 1)) {
+            sorted.add(edges.get(i));
+        }
+        sorted.sort(LEAST_SELECTIVE_FIRST);
+        EqualColumns equal = sorted.isEmpty() ? null : equalWithin(left, right);
+        double selectivity = 1;
+        for (Edge edge : sorted) {
+            selectivity *= selectivity(edge, JoinKind.INNER, equal);
+        }
+        return selectivity;
+    }
+
+    /// Adds the edge's equalities to `equal`, and estimates the conjuncts that did not follow from it.
+    private double selectivity(Edge edge, JoinKind kind, @Nullable EqualColumns equal) {
+        List<Expr> part = equal == null ? edge.conjuncts() : equal.add(edge.conjuncts());
+        if (part.size() == edge.conjuncts().size()) {
+            return edge.selectivity();
+        }
+        return part.isEmpty()
+                ? 1
+                : partSelectivities.computeIfAbsent(
+                        part, _ -> Selectivities.ofJoin(row, kind, part));
+    }
+
+    /// Returns the classes of equal columns in two trees; null if no equality follows from others.
+    private @Nullable EqualColumns equalWithin(JoinTree left, JoinTree right) {
+        if (equalWithinInputs == null) {
+            return null;
+        }
+        EqualColumns equal = equalWithinInputs.copy();
+        for (JoinTree tree : List.of(left, right)) {
+            BitSet touching = tree.edges();
+            for (int i = touching.nextSetBit(0); i >= 0; i = touching.nextSetBit(i + 1)) {
+                if (tree.inputs().contains(edges.get(i).inputs())) {
+                    equal.add(edges.get(i).conjuncts());
+                }
+            }
+        }
+        return equal;
     }
 
     private double ownSelectivity(JoinTree tree) {

@@ -14,6 +14,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param side which operand of the call is the column, possibly under a cast that changes no value
 public record Equality(Expr.Call call, int side) {
+    /// The slots of two columns that a conjunct equates.
+    record Columns(int first, int second) {}
+
+    /// Null unless the conjunct is an equality of two columns.
+    static @Nullable Columns columnsOf(Expr conjunct) {
+        Equality equality = of(conjunct);
+        Equality mirrored = equality == null ? null : equality.mirrored();
+        return equality == null || mirrored == null
+                ? null
+                : new Columns(equality.slot(), mirrored.slot());
+    }
+
     /// Null for a conjunct of another form. Prefers the first operand as the column.
     public static @Nullable Equality of(Expr conjunct) {
         if (!(conjunct instanceof Expr.Call call) || !hashesAsItIs(call)) {

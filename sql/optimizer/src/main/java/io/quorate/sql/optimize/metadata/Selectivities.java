@@ -10,9 +10,13 @@ import io.quorate.sql.optimize.statistics.AnalyzedColumn;
 import io.quorate.sql.optimize.statistics.Selectivity;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.IntToDoubleFunction;
 import org.apache.calcite.rel.RelNode;
@@ -49,7 +53,10 @@ public final class Selectivities {
     /// The fraction of row pairs that satisfy conjuncts of a join. A semi-join or anti-join counts right rows with one key once.
     public static double ofJoin(RelNode join, JoinKind kind, List<Expr> conjuncts) {
         Expr condition =
-                Exprs.and(conjuncts.stream().filter(each -> !isImplied(join, each)).toList());
+                Exprs.and(
+                        independent(join, conjuncts).stream()
+                                .filter(each -> !isImplied(join, each))
+                                .toList());
         Selectivity.Columns columns = ofInputs(join);
         Selectivity selectivity =
                 kind == JoinKind.INNER ? Selectivity.ofJoin(columns) : new Selectivity(columns);
@@ -62,12 +69,11 @@ public final class Selectivities {
 
     /// The most keys for each row of the right side, if the condition is one equality of columns; otherwise 1.
     private static double distinctFraction(RelNode join, Expr condition) {
-        Equality equality = Equality.of(condition);
-        Equality mirrored = equality == null ? null : equality.mirrored();
-        if (equality == null || mirrored == null) {
+        Equality.Columns pair = Equality.columnsOf(condition);
+        if (pair == null) {
             return 1;
         }
-        Column key = Column.ofInputs(join, Math.max(equality.slot(), mirrored.slot()));
+        Column key = Column.ofInputs(join, Math.max(pair.first(), pair.second()));
         return key.distinctMax() / Metadata.rows(key.node());
     }
 
@@ -75,7 +81,7 @@ public final class Selectivities {
     /// are estimated together, because they often form one key.
     static Map<BitSet, Double> ofEdges(MultiJoin join) {
         Map<BitSet, List<Expr>> edges = new LinkedHashMap<>();
-        for (Expr conjunct : join.conjuncts()) {
+        for (Expr conjunct : independent(join, join.conjuncts())) {
             edges.computeIfAbsent(join.inputsOf(conjunct), _ -> new ArrayList<>()).add(conjunct);
         }
         Map<BitSet, Double> selectivities = new LinkedHashMap<>();
@@ -84,14 +90,50 @@ public final class Selectivities {
         return selectivities;
     }
 
+    /// Leaves out the equalities that follow from others, or from those within the join's inputs.
+    /// The least selective ones stay, so the estimate does not depend on the order of joins. Those
+    /// between two tables are taken together, because they often form one key.
+    private static List<Expr> independent(RelNode join, List<Expr> conjuncts) {
+        if (conjuncts.stream().filter(each -> Equality.columnsOf(each) != null).count() < 2) {
+            return conjuncts;
+        }
+        EqualColumns equal = EqualColumns.ofInputs(join);
+        if (equal.copy().add(conjuncts).size() == conjuncts.size()) {
+            return conjuncts;
+        }
+        Map<Set<RelNode>, List<Expr>> byTables = new LinkedHashMap<>();
+        for (Expr conjunct : conjuncts) {
+            byTables.computeIfAbsent(tablesEquatedBy(join, conjunct), _ -> new ArrayList<>())
+                    .add(conjunct);
+        }
+        Selectivity selectivity = new Selectivity(ofInputs(join));
+        List<Map.Entry<List<Expr>, Double>> groups = new ArrayList<>();
+        byTables.values().forEach(group -> groups.add(Map.entry(group, selectivity.ofAll(group))));
+        groups.sort(Map.Entry.comparingByValue(Comparator.reverseOrder()));
+        List<Expr> independent = new ArrayList<>();
+        groups.forEach(group -> independent.addAll(equal.add(group.getKey())));
+        return independent;
+    }
+
+    /// Returns the nodes that two equated columns come from; empty for other conjuncts.
+    private static Set<RelNode> tablesEquatedBy(RelNode join, Expr conjunct) {
+        Equality.Columns pair = Equality.columnsOf(conjunct);
+        Set<RelNode> tables = new HashSet<>();
+        if (pair != null) {
+            for (int slot : List.of(pair.first(), pair.second())) {
+                Column column = Column.ofInputs(join, slot);
+                tables.add(Objects.requireNonNullElse(column.origin(), column).node());
+            }
+        }
+        return tables;
+    }
+
     /// Whether both sides of an equality have already been filtered to a constant.
     private static boolean isImplied(RelNode join, Expr conjunct) {
-        Equality equality = Equality.of(conjunct);
-        Equality mirrored = equality == null ? null : equality.mirrored();
-        return equality != null
-                && mirrored != null
-                && Column.ofInputs(join, equality.slot()).constant() != null
-                && Column.ofInputs(join, mirrored.slot()).constant() != null;
+        Equality.Columns pair = Equality.columnsOf(conjunct);
+        return pair != null
+                && Column.ofInputs(join, pair.first()).constant() != null
+                && Column.ofInputs(join, pair.second()).constant() != null;
     }
 
     private record Origins(IntFunction<@Nullable Column> origins, IntToDoubleFunction distinctLeft)
