@@ -397,9 +397,11 @@ final class ReadPipeline {
             return new RegionError.KeyNotInRegion(machine.descriptor());
         }
         RowPrograms.Run run = context.programs().start(request.program());
-        try (MvccReader attached = new MvccReader(snapshot.engine(), here)) {
+        // The asked range may end between a row and its attached keys.
+        KeyRange region = machine.descriptor().range();
+        try (MvccReader attached = new MvccReader(snapshot.engine(), region)) {
             run.readAttachedWith(
-                    key -> here.contains(key) ? attached.attachedValue(key, view.read()) : null);
+                    key -> region.contains(key) ? attached.attachedValue(key, view.read()) : null);
             ProgramFeed.Fed fed =
                     ProgramFeed.run(
                             snapshot,
