@@ -28,6 +28,7 @@ public enum ClusterFeature {
     PENDING_VERSIONS(8, "a row lock on a version that is not yet durable"),
     WHOLE_COMMITS(8, "an async commit that its leader decides"),
     QUEUED_PREWRITES(8, "a lock that is queued behind another one"),
+    UNREAD_VALUES(8, "a pushdown that returns references to long values"),
     ;
 
     private final int since;

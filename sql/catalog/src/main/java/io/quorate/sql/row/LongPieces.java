@@ -54,7 +54,7 @@ public final class LongPieces {
     }
 
     /// Returns about how many bytes a read of all pieces of a value holds, with their keys.
-    public static long fetchedBytes(ByteSlice rowKey, LongReference reference) {
+    static long fetchedBytes(ByteSlice rowKey, LongReference reference) {
         return reference.length() + (long) countOf(reference) * rowKey.length();
     }
 

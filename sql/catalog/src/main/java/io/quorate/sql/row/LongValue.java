@@ -1,9 +1,11 @@
 package io.quorate.sql.row;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueCompression;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,23 @@ public final class LongValue extends LazyValue {
         this.ofRow = ofRow;
         this.index = index;
         this.type = type;
+    }
+
+    /// Reads a value that [#writeReference] wrote. It keeps no bytes of the input alive.
+    public static LongValue readReference(ByteReader in, LongValueReader reader, SqlType type) {
+        return new LongValue(
+                reader,
+                ByteSlice.wrap(in.getBytes().toByteArray()),
+                LongReference.readAll(in),
+                in.getVarInt(),
+                type);
+    }
+
+    /// Writes the row's key, its references, and the index of this value among them.
+    public void writeReference(ByteWriter out) {
+        out.putBytes(rowKey);
+        LongReference.writeAll(ofRow, out);
+        out.putVarInt(index);
     }
 
     /// Returns whether two values of a column are the same object, or have the same stored encoding
@@ -91,8 +110,24 @@ public final class LongValue extends LazyValue {
         return reference().length();
     }
 
-    public int index() {
-        return index;
+    /// Returns whether a [range][LongRanges] is likely to cost less than the whole value. That ends
+    /// once the ranges of one value have cost as much, since its reader keeps a whole value.
+    public boolean isWorthRange() {
+        return !isOnePiece() && reader.isWorthRange(this);
+    }
+
+    /// Returns about how many bytes a read of all pieces holds, with their keys.
+    public long fetchedBytes() {
+        return LongPieces.fetchedBytes(rowKey, reference());
+    }
+
+    /// Returns whether the row's key is so long that the reference takes more room than the value.
+    boolean isShorterThanKey() {
+        return Math.max(length(), ValueCompression.LONG_BYTES_MIN) < rowKey.length();
+    }
+
+    boolean isOnePiece() {
+        return length() <= LongPieces.PIECE_BYTES;
     }
 
     public SqlType type() {

@@ -14,8 +14,11 @@ import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.value.HeapSize;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +31,21 @@ public final class LongValueReader {
 
     private final Source source;
 
-    /// The pieces of the last [#prefetch] that are not used yet. Looked up by key only.
-    private Map<ByteSlice, ByteSlice> prefetched = Map.of();
+    /// The pieces of the last [#prefetch] that are still to be used. Looked up by key only.
+    private Map<ByteSlice, Prefetched> prefetched = Map.of();
 
     /// The value that was read last, which an expression may name several times.
     private @Nullable Recent recent;
 
+    /// The hash of the value whose range was read last, and the bytes that its ranges have fetched.
+    private ByteSlice rangesHash = ByteSlice.EMPTY;
+
+    private long rangesBytes;
+
     private record Recent(ByteSlice hash, SqlType type, Object value) {}
+
+    /// @param uses how many more times the piece will be read, since a join may repeat its row
+    private record Prefetched(ByteSlice piece, int uses) {}
 
     /// Reads pieces by their keys.
     public interface Source {
@@ -57,31 +68,29 @@ public final class LongValueReader {
         });
     }
 
-    /// Replaces the [LongValue]s of a row by their values.
-    public void load(@Nullable Object[] row) {
+    /// Replaces the needed [LongValue]s of a row by their values.
+    public void load(@Nullable Object[] row, NeededValues needed) {
+        List<LongValue> values = neededIn(row, needed);
+        if (values.isEmpty()) {
+            return;
+        }
         long bytes = 0;
         long fetchedBytes = 0;
-        List<ByteSlice> keys = new ArrayList<>();
-        for (Object value : row) {
-            if (value instanceof LongValue each) {
-                bytes += each.reference().length();
-                fetchedBytes += LongPieces.fetchedBytes(each.rowKey(), each.reference());
-                if (fetchedBytes <= BATCH_BYTES_MAX) {
-                    keys.addAll(each.pieceKeys());
-                }
-            }
+        for (LongValue each : values) {
+            bytes += each.length();
+            fetchedBytes += each.fetchedBytes();
         }
         // One wait for the row and for the copies that reading a value makes.
         StatementMemory.awaitRoomFor(3 * bytes);
         StatementMemory.need(bytes);
-        if (keys.size() > 1 && fetchedBytes <= BATCH_BYTES_MAX && prefetched.isEmpty()) {
-            prefetch(keys);
+        if (values.size() > 1 && fetchedBytes <= BATCH_BYTES_MAX && prefetched.isEmpty()) {
+            prefetch(values);
         }
         long pinnedBytes = 0;
         Object previous = null;
         try {
             for (int i = 0; i < row.length; i++) {
-                if (row[i] instanceof LongValue each) {
+                if (row[i] instanceof LongValue each && needed.includes(i, each)) {
                     // Counted double, because the row stays alive while expressions compute from
                     // it.
                     long previousBytes = 2 * HeapSize.of(previous);
@@ -97,10 +106,43 @@ public final class LongValueReader {
         }
     }
 
-    /// Fetches pieces that will be needed soon, of at most [#BATCH_BYTES_MAX], in place of earlier ones.
-    public void prefetch(List<ByteSlice> keys) {
+    /// Lists the long values of a row that [#load] would read.
+    public static List<LongValue> neededIn(@Nullable Object[] row, NeededValues needed) {
+        List<LongValue> values = new ArrayList<>();
+        for (int i = 0; i < row.length; i++) {
+            if (row[i] instanceof LongValue each && needed.includes(i, each)) {
+                values.add(each);
+            }
+        }
+        return values;
+    }
+
+    /// Fetches values that will be read soon, of at most [#BATCH_BYTES_MAX], in place of earlier ones.
+    public void prefetch(List<LongValue> values) {
         prefetched = Map.of();
-        prefetched = StatementAccess.byKey(keys, source.get(keys));
+        SortedMap<ByteSlice, Integer> uses = new TreeMap<>();
+        values.forEach(value -> value.pieceKeys().forEach(key -> uses.merge(key, 1, Integer::sum)));
+        List<ByteSlice> keys = List.copyOf(uses.keySet());
+        Map<ByteSlice, ByteSlice> found = StatementAccess.byKey(keys, source.get(keys));
+        Map<ByteSlice, Prefetched> pieces = HashMap.newHashMap(keys.size());
+        uses.forEach((key, count) -> {
+            ByteSlice piece = found.get(key);
+            if (piece != null) {
+                pieces.put(key, new Prefetched(piece, count));
+            }
+        });
+        prefetched = pieces;
+    }
+
+    boolean isWorthRange(LongValue value) {
+        return !(recent != null && recent.hash.equals(value.hash()))
+                && !(rangesHash.equals(value.hash()) && rangesBytes >= value.length());
+    }
+
+    /// Counts the bytes that a range of a value has fetched.
+    void countRange(LongValue value, int bytes) {
+        rangesBytes = bytes + (rangesHash.equals(value.hash()) ? rangesBytes : 0);
+        rangesHash = value.hash();
     }
 
     Object value(LongValue value) {
@@ -114,6 +156,8 @@ public final class LongValueReader {
                             ValueEncoding.decode(value.type(), encoded(value)));
             StatementMemory.need(value.reference().length() + ValueSize.estimate(last.value));
             recent = last;
+        } else if (!prefetched.isEmpty()) {
+            value.pieceKeys().forEach(this::usePrefetched);
         }
         return last.value;
     }
@@ -160,7 +204,7 @@ public final class LongValueReader {
         List<@Nullable ByteSlice> read = isPrefetched ? List.of() : source.get(keys);
         List<ByteSlice> pieces = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
-            ByteSlice piece = isPrefetched ? prefetched.remove(keys.get(i)) : read.get(i);
+            ByteSlice piece = isPrefetched ? usePrefetched(keys.get(i)) : read.get(i);
             if (piece == null) {
                 throw new QuorateException(
                                 ErrorCode.DATA_CORRUPTED, "a piece of a long value is missing")
@@ -169,5 +213,13 @@ public final class LongValueReader {
             pieces.add(piece);
         }
         return pieces;
+    }
+
+    private @Nullable ByteSlice usePrefetched(ByteSlice key) {
+        Prefetched found = prefetched.remove(key);
+        if (found != null && found.uses > 1) {
+            prefetched.put(key, new Prefetched(found.piece, found.uses - 1));
+        }
+        return found == null ? null : found.piece;
     }
 }

@@ -187,11 +187,13 @@ public final class RowColumns {
     }
 
     private void setLongValues(int row, ByteSlice key, List<LongReference> references) {
+        // A copy does not keep the row's page alive.
+        ByteSlice rowKey = ByteSlice.wrap(key.toByteArray());
         for (int i = 0; i < references.size(); i++) {
             int target = targetOf(references.get(i).columnId());
             if (target >= 0) {
                 Column column = columns[target];
-                column.set(row, new LongValue(longValues, key, references, i, column.type()));
+                column.set(row, new LongValue(longValues, rowKey, references, i, column.type()));
                 seen[target] = true;
             }
         }

@@ -24,6 +24,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -309,7 +310,7 @@ public final class TableRows {
     public @Nullable Object[] decode(ByteSlice key, ByteSlice value, LongValueReader reader) {
         @Nullable Object[] row = decodeLazily(key, value, reader);
         if (LongReference.areIn(value)) {
-            reader.load(row);
+            reader.load(row, NeededValues.ALL);
         }
         return row;
     }
@@ -369,11 +370,22 @@ public final class TableRows {
         }
     }
 
-    /// Returns the references of a stored row whose values [#decode] reads.
-    public List<LongReference> wantedReferences(ByteSlice value) {
-        return LongReference.allIn(value).stream()
-                .filter(each -> wantedPositionOf(each) >= 0)
-                .toList();
+    /// Returns whether a column that is read, and whose position passes a test, can have long values.
+    public boolean mayHaveLongValue(IntPredicate isAsked) {
+        for (int i = 0; i < wanted.length; i++) {
+            if (wanted[i] && mayBeLong[i] && isAsked.test(i)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Lists the needed long values of a stored row, without decoding its other columns.
+    public List<LongValue> longValues(
+            ByteSlice key, ByteSlice value, LongValueReader reader, NeededValues needed) {
+        @Nullable Object[] row = new Object[types.length];
+        placeLongValues(key, LongReference.allIn(value), reader, row, null);
+        return LongValueReader.neededIn(row, needed);
     }
 
     /// Returns -1 for the reference of a column that is dropped or not read.

@@ -40,6 +40,7 @@ import io.quorate.sql.exec.scan.GivenOperator;
 import io.quorate.sql.exec.scan.IndexScanOperator;
 import io.quorate.sql.exec.scan.StagedOperator;
 import io.quorate.sql.exec.scan.TableScanOperator;
+import io.quorate.sql.exec.scan.ValueLoadOperator;
 import io.quorate.sql.exec.scan.VectorScanOperator;
 import io.quorate.sql.exec.scan.ViewScanOperator;
 import io.quorate.sql.exec.sort.IncrementalSortOperator;
@@ -52,6 +53,7 @@ import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.RowOrigin;
 import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.row.NeededValues;
 import java.util.function.Function;
 
 /// Creates the operator for each kind of plan node.
@@ -70,7 +72,12 @@ final class Operators implements OperatorFactory {
 
     @Override
     public Operator create(PlanNode node, Frame frame) {
-        return measured(make(node, frame), node, frame);
+        Operator operator = make(node, frame);
+        NeededValues needed = frame.run().valueLoads().loadedBehind(node);
+        return measured(
+                needed == null ? operator : new ValueLoadOperator(operator, node, needed, frame),
+                node,
+                frame);
     }
 
     private static Operator measured(Operator operator, PlanNode node, Frame frame) {

@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.row.ColumnSource;
+import io.quorate.sql.row.NeededValues;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
@@ -38,8 +39,19 @@ public record Fragment(
         /// @param slots of the columns that are given
         /// @param order only the first `limit` rows by this order are given; empty for the order of keys
         /// @param computed values that only the order uses; their slots follow those of the columns
-        record Rows(List<Integer> slots, List<SortKey> order, List<Expr> computed, long limit)
-                implements Output {}
+        /// @param needed the long values that must be given, by the slots of the columns. A reference
+        ///     may be given for each of the others
+        record Rows(
+                List<Integer> slots,
+                List<SortKey> order,
+                List<Expr> computed,
+                long limit,
+                NeededValues needed)
+                implements Output {
+            public Rows(List<Integer> slots, List<SortKey> order, List<Expr> computed, long limit) {
+                this(slots, order, computed, limit, NeededValues.ALL);
+            }
+        }
 
         /// The rows by groups, in the order in which the groups were met; all together where `keys` is
         /// empty.
@@ -118,7 +130,8 @@ public record Fragment(
                                     rows.slots(),
                                     rows.order(),
                                     rows.computed().stream().map(mapping).toList(),
-                                    rows.limit());
+                                    rows.limit(),
+                                    rows.needed());
                     case Output.Groups groups ->
                             new Output.Groups(
                                     groups.keys().stream().map(mapping).toList(),
@@ -141,17 +154,31 @@ public record Fragment(
     /// The same, giving fewer rows.
     public Fragment withLimit(long limit) {
         return output instanceof Output.Rows rows
-                ? new Fragment(
-                        keyTypes,
-                        columns,
-                        filter,
-                        keyFilters,
-                        new Output.Rows(
-                                rows.slots(),
-                                rows.order(),
-                                rows.computed(),
-                                Math.min(limit, rows.limit())))
+                ? withRows(rows, Math.min(limit, rows.limit()), rows.needed())
                 : this;
+    }
+
+    /// The same, giving references in place of the long values that are not needed.
+    ///
+    /// @param positions in the rows that `needed` is about, of the columns that are given
+    public Fragment withNeeded(NeededValues needed, List<Integer> positions) {
+        if (!(output instanceof Output.Rows rows)) {
+            return this;
+        }
+        NeededValues.Builder bySlot = new NeededValues.Builder();
+        for (int i = 0; i < positions.size(); i++) {
+            bySlot.add(rows.slots().get(i), needed.of(positions.get(i)));
+        }
+        return withRows(rows, rows.limit(), bySlot.build());
+    }
+
+    private Fragment withRows(Output.Rows rows, long limit, NeededValues needed) {
+        return new Fragment(
+                keyTypes,
+                columns,
+                filter,
+                keyFilters,
+                new Output.Rows(rows.slots(), rows.order(), rows.computed(), limit, needed));
     }
 
     public Fragment withKeyFilters(List<RuntimeFilter> others) {

@@ -542,8 +542,10 @@ public sealed interface PlanNode {
     /// @param branches of those for a row the first whose condition holds is done
     /// @param recheck as in [LockRows], for an input row that has a row of the table
     /// @param keepsTarget whether the input has the table's rows without a match, which are NULL in the last column of the data source
+    /// @param sourceWidth the number of the input's columns that precede those of the table
     record Merge(
             PlanNode input,
+            int sourceWidth,
             @Nullable RecheckPlan recheck,
             boolean keepsTarget,
             ChangedTable table,

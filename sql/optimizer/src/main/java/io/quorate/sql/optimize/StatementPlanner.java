@@ -226,6 +226,7 @@ final class StatementPlanner {
         }
         return new PlanNode.Merge(
                 source,
+                merge.source().types().size() - merge.table().columns().size() - 1,
                 queries.planRecheck(
                         Rechecks.ofMerge(rows, merge.branches(), queries.statementTables())),
                 Rechecks.keepsTarget(rows),

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Stands in a row or record for a value that is read from storage only when it is needed.
 ///
-/// It occurs only in the rows that a statement changes, in the records of their triggers, and in the
-/// columns of a pushdown. Column references and [TypedDatum#value] resolve it. Other code that takes
-/// a value out of such a row must call [#resolve].
+/// It occurs only between the operators of one plan, in the rows that a statement changes, in the
+/// records of their triggers, and in the columns of a pushdown. Column references and
+/// [TypedDatum#value] resolve it. Other code that takes a value out of such a row must call [#resolve].
 public abstract class LazyValue implements ValueSize.Sized {
     protected LazyValue() {}
 

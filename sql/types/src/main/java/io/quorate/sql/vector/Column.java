@@ -202,6 +202,12 @@ public final class Column {
         return !isNumber && objects[row] instanceof LazyValue lazy ? lazy : null;
     }
 
+    /// As [#get], but returns a [LazyValue] without reading it.
+    public @Nullable Object getUnread(int row) {
+        LazyValue lazy = unread(row);
+        return lazy != null ? lazy : get(row);
+    }
+
     /// The length of a value that was set encoded; 0 for any other.
     public int encodedBytes(int row) {
         return source(row) == null ? 0 : ends[row] - starts[row];

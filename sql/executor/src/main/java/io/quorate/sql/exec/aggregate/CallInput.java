@@ -4,6 +4,7 @@ import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.function.Accumulator;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.ValueUses;
 import org.jspecify.annotations.Nullable;
 
 /// What an aggregate takes from each row.
@@ -19,6 +20,9 @@ final class CallInput {
     CallInput(PlanNode.GroupedCall grouped, Frame frame) {
         this.grouped = grouped;
         this.arguments = frame.evaluators(grouped.arguments());
+        if (ValueUses.onlyCounts(grouped.call())) {
+            arguments[0] = arguments[0].leavingUnread();
+        }
         this.values = new Object[arguments.length];
         this.filter = frame.optionalEvaluator(grouped.filter());
         this.frame = frame;

@@ -11,6 +11,7 @@ import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.RuntimeFilter;
 import io.quorate.sql.row.ColumnSource;
+import io.quorate.sql.row.NeededValues;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,9 @@ public final class FragmentCodec {
     private static final int GROUPS = 2;
     private static final int SAMPLE = 3;
     private static final int ROWS_BY_COMPUTED = 4;
+
+    /// Has the needed long values and the computed keys before the rest of [#ROWS].
+    private static final int ROWS_WITH_REFERENCES = 5;
 
     private final ExprCodec expressions;
 
@@ -89,7 +93,11 @@ public final class FragmentCodec {
     }
 
     private static void writeRows(Fragment.Output.Rows rows, ByteWriter out) {
-        if (rows.computed().isEmpty()) {
+        if (!rows.needed().isAll()) {
+            out.putByte(ROWS_WITH_REFERENCES);
+            rows.needed().write(out);
+            ExprCodec.writeAll(rows.computed(), out);
+        } else if (rows.computed().isEmpty()) {
             out.putByte(ROWS);
         } else {
             out.putByte(ROWS_BY_COMPUTED);
@@ -153,8 +161,11 @@ public final class FragmentCodec {
         int kind = in.getByte();
         Fragment.Output output =
                 switch (kind) {
-                    case ROWS -> readRows(List.of(), in);
-                    case ROWS_BY_COMPUTED -> readRows(expressions.readAll(in), in);
+                    case ROWS -> readRows(NeededValues.ALL, List.of(), in);
+                    case ROWS_BY_COMPUTED ->
+                            readRows(NeededValues.ALL, expressions.readAll(in), in);
+                    case ROWS_WITH_REFERENCES ->
+                            readRows(NeededValues.read(in), expressions.readAll(in), in);
                     case GROUPS -> readGroups(in);
                     case SAMPLE -> new Fragment.Output.Sample(in.getLong(), in.getLong());
                     default -> throw new CorruptBytes("an output of kind " + kind);
@@ -163,7 +174,8 @@ public final class FragmentCodec {
         return new Fragment(keyTypes, columns, filter, keyFilters, output);
     }
 
-    private static Fragment.Output readRows(List<Expr> computed, ByteReader in) {
+    private static Fragment.Output readRows(
+            NeededValues needed, List<Expr> computed, ByteReader in) {
         List<Integer> slots = new ArrayList<>();
         for (int left = in.getCount(); left > 0; left--) {
             slots.add(in.getVarInt());
@@ -177,7 +189,7 @@ public final class FragmentCodec {
                             in.getBoolean(),
                             in.getBoolean()));
         }
-        return new Fragment.Output.Rows(slots, order, computed, in.getVarLong());
+        return new Fragment.Output.Rows(slots, order, computed, in.getVarLong(), needed);
     }
 
     private Fragment.Output readGroups(ByteReader in) {

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.InternalErrors;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.vector.Column;
 import io.quorate.sql.vector.ColumnCodec;
@@ -11,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a fragment made of some rows: columns of equal length, and for groups the states of their
-/// accumulators behind them, group by group.
+/// accumulators behind them, group by group. Rows have their [GivenReferences] there.
 public final class FragmentResult {
     /// The only byte of the result where the gateway has to compute the rows itself.
     static final int GAVE_UP = 0;
@@ -97,6 +98,11 @@ public final class FragmentResult {
 
     public Column[] columns() {
         return columns;
+    }
+
+    /// Puts the references to long values into the columns. Called once, for a result of rows.
+    public void placeLongValues(LongValueReader reader) {
+        GivenReferences.read(states, columns, reader);
     }
 
     /// Stands on the states of the first group's accumulators.

@@ -9,6 +9,7 @@ import io.quorate.sql.function.PortableAccumulator;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.plan.ValueUses;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.vector.Column;
@@ -72,6 +73,7 @@ final class GroupSink implements FragmentRun.Sink {
     private final class Aggregation {
         private final ResolvedAggregate aggregate;
         private final @Nullable Kernel argument;
+        private final boolean onlyCounts;
         private final List<Kernel> filter;
         private final List<PortableAccumulator> states = new ArrayList<>();
         private int[] counted = new int[0];
@@ -85,6 +87,7 @@ final class GroupSink implements FragmentRun.Sink {
             aggregate = new ResolvedAggregate(function, call.argumentTypes(), call.resultType());
             Check.that(call.arguments().size() <= 1, "portable aggregates have one argument");
             argument = call.arguments().isEmpty() ? null : kernels.of(call.arguments().getFirst());
+            onlyCounts = ValueUses.onlyCounts(call.aggregate());
             Expr condition = call.filter();
             filter = condition == null ? List.of() : List.of(kernels.of(condition));
         }
@@ -113,7 +116,10 @@ final class GroupSink implements FragmentRun.Sink {
                 for (int i = 0; i < count; i++) {
                     PortableAccumulator state = states.get(groupOf[rows[i]]);
                     Object before = state.keptValue();
-                    state.add(new Object[] {values.get(rows[i])});
+                    state.add(
+                            new Object[] {
+                                onlyCounts ? values.getUnread(rows[i]) : values.get(rows[i])
+                            });
                     Object after = state.keptValue();
                     if (before != after) {
                         stateBytes += ValueSize.estimate(after) - ValueSize.estimate(before);

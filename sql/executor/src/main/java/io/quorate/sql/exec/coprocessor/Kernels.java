@@ -5,6 +5,10 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.plan.ValueUses;
+import io.quorate.sql.row.LongValue;
+import io.quorate.sql.row.NeededValues;
+import io.quorate.sql.row.NeededValues.Need;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.vector.Column;
@@ -195,11 +199,17 @@ final class Kernels {
     private Kernel byRow(Expr expr) {
         RowFunctions.RowFunction function = rowFunctions.compile(expr);
         int[] read = Exprs.slots(expr).stream().toArray();
+        NeededValues needed = new ValueUses().add(expr, Need.WHOLE).needed();
         Column result = new Column(expr.type(), capacity);
         return (rows, count) -> {
             for (int i = 0; i < count; i++) {
                 for (int slot : read) {
-                    row[slot] = columns[slot].get(rows[i]);
+                    Object value = columns[slot].getUnread(rows[i]);
+                    // The column keeps what it reads, for other expressions and for the result.
+                    row[slot] =
+                            value instanceof LongValue unread && needed.includes(slot, unread)
+                                    ? columns[slot].get(rows[i])
+                                    : value;
                 }
                 result.set(rows[i], function.apply(row));
                 Cancellation.step();

@@ -3,6 +3,7 @@ package io.quorate.sql.exec.coprocessor;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.row.LongValue;
 import io.quorate.sql.vector.Column;
 import io.quorate.sql.vector.ColumnCodec;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ final class RowSink implements FragmentRun.Sink {
     /// One slice per batch, since a growing buffer would copy the page several times.
     private final List<List<ByteSlice>> objects = new ArrayList<>();
 
+    private final GivenReferences references;
     private final long limit;
     private int count;
     private long bytes;
@@ -32,6 +34,7 @@ final class RowSink implements FragmentRun.Sink {
             numbers[i] = new Column(from[i].type(), 0);
             objects.add(new ArrayList<>());
         }
+        references = new GivenReferences(output);
         limit = output.limit();
     }
 
@@ -46,6 +49,7 @@ final class RowSink implements FragmentRun.Sink {
                 }
                 bytes += (long) Long.BYTES * taken;
             } else {
+                takeReferences(i, selected, taken);
                 ByteSlice encoded = ColumnCodec.encodeObjects(from[i], selected, taken);
                 objects.get(i).add(encoded);
                 bytes += encoded.length();
@@ -55,10 +59,23 @@ final class RowSink implements FragmentRun.Sink {
         return count < limit;
     }
 
+    private void takeReferences(int column, int[] selected, int taken) {
+        for (int i = 0; i < taken; i++) {
+            LongValue value = references.unneeded(column, from[column], selected[i]);
+            if (value != null) {
+                references.add(column, count + i, value);
+                from[column].setNull(selected[i]);
+            }
+        }
+    }
+
     @Override
     public ByteSlice result(long rowsRead) {
         ByteWriter out =
-                FragmentResult.header(rowsRead, count, Math.toIntExact(HEADER_BYTES + bytes));
+                FragmentResult.header(
+                        rowsRead,
+                        count,
+                        Math.toIntExact(HEADER_BYTES + bytes + references.bytes()));
         for (int i = 0; i < from.length; i++) {
             if (from[i].isNumber()) {
                 ColumnCodec.write(numbers[i], count, out);
@@ -66,12 +83,13 @@ final class RowSink implements FragmentRun.Sink {
                 objects.get(i).forEach(out::putRaw);
             }
         }
+        references.write(out);
         // Readers count a result by its length, so it must not keep a much larger array alive.
         return out.length() >= out.backingArray().length / 4 * 3 ? out.intoSlice() : out.toSlice();
     }
 
     @Override
     public boolean hasRoom() {
-        return bytes < FragmentRun.BYTES_MAX;
+        return bytes + references.bytes() < FragmentRun.BYTES_MAX;
     }
 }

@@ -1,8 +1,10 @@
 package io.quorate.sql.exec.coprocessor;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.row.LongValue;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.Datums;
 import io.quorate.sql.vector.Column;
@@ -21,6 +23,7 @@ final class TopSink implements FragmentRun.Sink {
     private final Column[] keyColumns;
 
     private final SortKey[] keys;
+    private final GivenReferences references;
     private final long limit;
 
     /// Keys from this slot on are computed.
@@ -48,6 +51,7 @@ final class TopSink implements FragmentRun.Sink {
                             ? (_, _) -> columns[slot]
                             : kernels.of(output.computed().get(slot - columns.length));
         }
+        references = new GivenReferences(output);
         limit = output.limit();
         columnCount = columns.length;
         Comparator<Kept> order =
@@ -103,8 +107,9 @@ final class TopSink implements FragmentRun.Sink {
             }
             keptBytes -= kept.remove().bytes();
         }
-        @Nullable Object[] values = values(from, row);
+        // The keys come first, so that a long key is given and counted as the value that it is.
         @Nullable Object[] keyValues = values(keyColumns, row);
+        @Nullable Object[] values = givenValues(row);
         long bytes = 0;
         for (int i = 0; i < keys.length; i++) {
             bytes += keys[i].slot() < columnCount ? 0 : ValueSize.estimate(keyValues[i]);
@@ -139,6 +144,15 @@ final class TopSink implements FragmentRun.Sink {
         return 0;
     }
 
+    private @Nullable Object[] givenValues(int row) {
+        @Nullable Object[] values = new Object[from.length];
+        for (int i = 0; i < values.length; i++) {
+            LongValue unread = references.unneeded(i, from[i], row);
+            values[i] = unread != null ? unread : from[i].getDetached(row);
+        }
+        return values;
+    }
+
     private static @Nullable Object[] values(Column[] columns, int row) {
         @Nullable Object[] values = new Object[columns.length];
         for (int i = 0; i < values.length; i++) {
@@ -155,9 +169,16 @@ final class TopSink implements FragmentRun.Sink {
         for (int i = 0; i < columns.length; i++) {
             columns[i] = new Column(from[i].type(), rows.size());
             for (int row = 0; row < rows.size(); row++) {
-                columns[i].set(row, rows.get(row).row()[i]);
+                Object value = rows.get(row).row()[i];
+                if (value instanceof LongValue unread) {
+                    references.add(i, row, unread);
+                } else {
+                    columns[i].set(row, value);
+                }
             }
         }
-        return FragmentResult.begin(rowsRead, columns, rows.size()).toSlice();
+        ByteWriter out = FragmentResult.begin(rowsRead, columns, rows.size());
+        references.write(out);
+        return out.toSlice();
     }
 }

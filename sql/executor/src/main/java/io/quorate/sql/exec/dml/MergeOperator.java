@@ -360,9 +360,7 @@ public final class MergeOperator extends ChangeOperator {
             }
             case PlanNode.MergeAction.Update update -> {
                 @Nullable Object[] newRow = tableRow(row);
-                for (int i = 0; i < update.positions().length; i++) {
-                    newRow[update.positions()[i]] = frame().evaluate(update.values().get(i), row);
-                }
+                Assignments.apply(update.positions(), update.values(), row, newRow, frame());
                 if (triggers != null) {
                     yield new Change(source, keyOf(row), tableRow(row), ByteSlice.EMPTY, newRow);
                 }

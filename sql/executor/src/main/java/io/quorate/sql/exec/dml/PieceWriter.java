@@ -18,7 +18,11 @@ final class PieceWriter {
     private final StatementAccess statement;
     private final LongValueWriter collector;
 
-    PieceWriter(Frame frame) {
+    /// The number of the table's columns. A row may have those of other scans behind them.
+    private final int width;
+
+    PieceWriter(int width, Frame frame) {
+        this.width = width;
         run = frame.run();
         statement = frame.context().statement();
         collector = new LongValueWriter(frame.context().longValueBytesMin());
@@ -36,8 +40,8 @@ final class PieceWriter {
         }
         // A function may have stored the same values in another form.
         if (!statement.isWrittenByNested(key)) {
-            for (Object value : oldRow) {
-                if (value instanceof LongValue stored && stored.rowKey().equals(key)) {
+            for (int i = 0; i < width; i++) {
+                if (oldRow[i] instanceof LongValue stored && stored.rowKey().equals(key)) {
                     return stored.ofRow();
                 }
             }

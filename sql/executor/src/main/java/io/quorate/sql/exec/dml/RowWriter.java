@@ -91,7 +91,7 @@ final class RowWriter implements TableWriter {
         this.capture =
                 published == null ? null : new OrderedCapture(published, frame.run().workspace());
         this.freedKeys = freedKeys;
-        pieces = new PieceWriter(frame);
+        pieces = new PieceWriter(table.columns().size(), frame);
         entries = new EntryWriter(changed, frame, freedKeys);
         indexes = new SecondaryIndexWriter[table.secondary().size()];
         for (int i = 0; i < indexes.length; i++) {

@@ -238,9 +238,7 @@ public final class UpdateOperator extends ChangeOperator {
     static @Nullable Object[] assigned(
             PlanNode.Update node, @Nullable Object[] source, int width, Frame frame) {
         @Nullable Object[] newRow = Arrays.copyOf(source, width);
-        for (int i = 0; i < node.positions().length; i++) {
-            newRow[node.positions()[i]] = frame.evaluate(node.values().get(i), source);
-        }
+        Assignments.apply(node.positions(), node.values(), source, newRow, frame);
         return newRow;
     }
 

@@ -463,9 +463,7 @@ public final class UpsertOperator extends ChangeOperator {
 
     private @Nullable Object[] assigned(@Nullable Object[] both, int width) {
         @Nullable Object[] newRow = Arrays.copyOf(both, width);
-        for (int i = 0; i < conflict.positions().length; i++) {
-            newRow[conflict.positions()[i]] = frame().evaluate(conflict.values().get(i), both);
-        }
+        Assignments.apply(conflict.positions(), conflict.values(), both, newRow, frame());
         return newRow;
     }
 

@@ -97,7 +97,8 @@ final class Conditions {
         if (type.kind() == TypeKind.RECORD) {
             return (frame, row) -> recordIsNull(operand.evaluate(frame, row), negated);
         }
-        return (frame, row) -> (operand.evaluate(frame, row) == null) != negated;
+        Evaluator unread = operand.leavingUnread();
+        return (frame, row) -> (unread.evaluate(frame, row) == null) != negated;
     }
 
     /// A record is null if all its fields are, and not null if none is.

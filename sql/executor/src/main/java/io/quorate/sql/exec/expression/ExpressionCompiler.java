@@ -14,10 +14,10 @@ import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.GroupKey;
 import io.quorate.sql.function.Implementation;
+import io.quorate.sql.plan.PartialRead;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.Subplan;
 import io.quorate.sql.type.Coercion;
-import io.quorate.sql.type.LazyValue;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
@@ -66,7 +66,7 @@ public final class ExpressionCompiler {
                 int slot = column.slot();
                 yield Column.isNumber(column.type())
                         ? (frame, row) -> row[slot]
-                        : (frame, row) -> LazyValue.resolve(row[slot]);
+                        : new Selections.ColumnValue(slot);
             }
             case Expr.Correlated correlated -> {
                 int index = correlated.index();
@@ -121,10 +121,10 @@ public final class ExpressionCompiler {
             case Expr.QuantifiedArray quantified -> quantifiedArray(quantified);
             case Expr.RowCompare compare ->
                     Conditions.rowCompare(compare, compileAll(compare.children()));
-            case Expr.Case branches -> branches(compileAll(branches.children()));
+            case Expr.Case branches -> new Selections.Case(compileAll(branches.children()));
             case Expr.CaseOf branches when Certainty.isNull(branches) -> (frame, row) -> null;
             case Expr.CaseOf branches -> branchesOf(branches, compileAll(branches.children()));
-            case Expr.Coalesce coalesce -> coalesce(compileAll(coalesce.children()));
+            case Expr.Coalesce coalesce -> new Selections.Coalesce(compileAll(coalesce.children()));
             case Expr.NullIf nullIf -> nullIf(nullIf);
             case Expr.Extreme extreme -> extreme(extreme, compileAll(extreme.children()));
             case Expr.ArrayOf array -> Composites.array(array, compileAll(array.children()));
@@ -257,7 +257,15 @@ public final class ExpressionCompiler {
     }
 
     private static Evaluator call(Callee callee, Evaluator[] arguments) {
-        Implementation implementation = callee.implementation();
+        PartialRead partial = PartialRead.of(callee);
+        if (partial == null) {
+            return call(callee.implementation(), arguments);
+        }
+        arguments[0] = arguments[0].leavingUnread();
+        return call(partial.around(callee.implementation()), arguments);
+    }
+
+    private static Evaluator call(Implementation implementation, Evaluator[] arguments) {
         switch (arguments.length) {
             case 1 -> {
                 Evaluator only = arguments[0];
@@ -283,18 +291,6 @@ public final class ExpressionCompiler {
         }
     }
 
-    private static Evaluator branches(Evaluator[] children) {
-        return (frame, row) -> {
-            int last = children.length - 1;
-            for (int i = 0; i < last; i += 2) {
-                if (children[i].holds(frame, row)) {
-                    return children[i + 1].evaluate(frame, row);
-                }
-            }
-            return children[last].evaluate(frame, row);
-        };
-    }
-
     private static Evaluator branchesOf(Expr.CaseOf expr, Evaluator[] children) {
         List<Callee> equalities = expr.equalities();
         List<@Nullable Coercion> coercions = expr.coercions();
@@ -318,18 +314,6 @@ public final class ExpressionCompiler {
                 }
             }
             return children[last].evaluateBeside(operand, frame, row);
-        };
-    }
-
-    private static Evaluator coalesce(Evaluator[] children) {
-        return (frame, row) -> {
-            for (Evaluator child : children) {
-                Object value = child.evaluate(frame, row);
-                if (value != null) {
-                    return value;
-                }
-            }
-            return null;
         };
     }
 

@@ -39,6 +39,7 @@ public final class PlanCompiler {
     private final Set<PlanNode> searches = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
     private final Batching batching = new Batching();
+    private final ValueLoadPlanner valueLoads = new ValueLoadPlanner();
     private final Demands demands = new Demands();
 
     /// The nodes that have exactly one source of side effects in or below them.
@@ -83,6 +84,7 @@ public final class PlanCompiler {
     public static Evaluators compile(
             List<PlanNode> roots, List<PlanNode.GeneratedColumn> generated) {
         PlanCompiler compiler = new PlanCompiler();
+        roots.forEach(compiler.valueLoads::addQuery);
         roots.forEach(root -> compiler.node(root, Demands.Demand.ALL));
         compiler.generated(generated);
         if (compiler.effects == compiler.commonTables) {
@@ -117,6 +119,7 @@ public final class PlanCompiler {
 
     private static Evaluators compileGrouped(GroupedPlan grouped) {
         PlanCompiler compiler = new PlanCompiler();
+        compiler.valueLoads.addGrouped(grouped);
         compiler.node(grouped.plan());
         compiler.workingTables.add(GroupedPlan.MATCHES);
         compiler.node(grouped.rest());
@@ -129,6 +132,7 @@ public final class PlanCompiler {
                 compiled,
                 grouped,
                 usedBatching,
+                valueLoads.loads(),
                 callsVolatileRoutine,
                 hasVolatileExpression,
                 usesSessionState,
@@ -194,16 +198,16 @@ public final class PlanCompiler {
             case PlanNode.MergeAppend _ -> {}
             case PlanNode.Insert insert -> insert(insert);
             case PlanNode.Update update -> update(update);
-            case PlanNode.Delete delete -> {
-                batching.addChangeInput(delete.input());
-                table(delete.table()).scalars(delete.returning());
-            }
+            case PlanNode.Delete delete -> table(delete.table()).scalars(delete.returning());
             case PlanNode.Merge merge -> merge(merge);
             // Runs only at the regions, which compile the fragment.
             case PlanNode.PartialAggregate _ -> {}
             case PlanNode.Staged _, PlanNode.Given _, PlanNode.Sort _, PlanNode.Distinct _ -> {}
             case PlanNode.SetOperation _, PlanNode.With _, PlanNode.CommonScan _ -> {}
             case PlanNode.Recursive _, PlanNode.LockRows _ -> {}
+        }
+        if (effects == effectsBefore && valueLoads.loads().loadedBehind(node) != null) {
+            batching.addLoadsAhead(node);
         }
         if (effects == effectsBefore + 1) {
             withOneEffect.add(node);
@@ -233,6 +237,7 @@ public final class PlanCompiler {
         PlanNode.Filter split = BatchingRules.splitScan(node);
         if (split != null) {
             batching.addSplitScan(node, split);
+            valueLoads.addSplitScan(node, split);
         }
     }
 
@@ -333,7 +338,6 @@ public final class PlanCompiler {
     }
 
     private void update(PlanNode.Update update) {
-        batching.addChangeInput(update.input());
         table(update.table()).scalars(update.values()).scalars(update.returning());
         if (BatchingRules.usesSessionState(update.values())
                 && BatchingRules.observesRows(update.table(), Event.UPDATE, update.returning())) {
@@ -342,7 +346,6 @@ public final class PlanCompiler {
     }
 
     private void merge(PlanNode.Merge merge) {
-        batching.addChangeInput(merge.input());
         table(merge.table()).scalars(merge.returning());
         for (PlanNode.MergeBranch branch : merge.branches()) {
             scalar(branch.condition());
@@ -376,7 +379,7 @@ public final class PlanCompiler {
         if (visited.add(table.keys())) {
             for (TableKeys.Dependent dependent : table.keys().dependents()) {
                 if (searches.add(dependent.rows())) {
-                    batching.addChangeInput(dependent.rows());
+                    valueLoads.addTargets(dependent.rows());
                     node(dependent.rows());
                 }
                 table(dependent.table())
@@ -421,6 +424,7 @@ public final class PlanCompiler {
         changesSettings |= BatchingRules.changesSettings(scalar.expr());
         compiled.put(scalar, ExpressionCompiler.evaluatorOf(scalar));
         for (Subplan subplan : scalar.subplans()) {
+            valueLoads.addQuery(subplan.plan());
             node(subplan.plan(), Demands.of(subplan.subquery()));
             grouped(subplan.grouped());
         }

@@ -115,7 +115,7 @@ public final class LookupJoinOperator implements Operator {
         this.reader = new IndexReader(table, node.access(), indexOnly, frame);
         this.decoder =
                 new RowDecoder(
-                        node,
+                        frame.run().valueLoads().neededOfLookups(node),
                         table,
                         indexOnly ? node.access().index() : null,
                         node.withKey(),

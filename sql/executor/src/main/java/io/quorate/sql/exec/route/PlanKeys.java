@@ -12,6 +12,7 @@ import io.quorate.sql.exec.runtime.Batching;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Evaluators;
 import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.ValueLoads;
 import io.quorate.sql.exec.scan.KeyRanges;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.IndexAccess.Constraint;
@@ -76,6 +77,7 @@ public final class PlanKeys {
                         compiled,
                         new IdentityHashMap<>(0),
                         new Batching(),
+                        new ValueLoads(),
                         false,
                         false,
                         false,

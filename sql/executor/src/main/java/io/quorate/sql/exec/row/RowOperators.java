@@ -12,6 +12,7 @@ import io.quorate.sql.exec.runtime.JoinKeys;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.row.NeededValues;
 import io.quorate.sql.type.ValueSize;
 import java.util.List;
 import java.util.function.Predicate;
@@ -76,12 +77,10 @@ public final class RowOperators {
             this.node = node;
             this.expressions = frame.evaluators(node.expressions());
             this.frame = frame;
-            if (frame.run().batching().isLazy(node)) {
-                for (int i = 0; i < expressions.length; i++) {
-                    if (node.expressions().get(i).expr() instanceof Expr.ColumnRef column) {
-                        int slot = column.slot();
-                        expressions[i] = (_, row) -> row[slot];
-                    }
+            NeededValues needed = frame.run().valueLoads().neededOf(node);
+            for (int i = 0; !needed.isAll() && i < expressions.length; i++) {
+                if (needed.of(i) != NeededValues.Need.WHOLE) {
+                    expressions[i] = expressions[i].leavingUnread();
                 }
             }
         }

@@ -19,7 +19,7 @@ public final class Batching {
     private final IdentityHashMap<PlanNode.Insert, Integer> sequenceColumns =
             new IdentityHashMap<>(0);
 
-    private final Set<PlanNode> lazy = Collections.newSetFromMap(new IdentityHashMap<>(0));
+    private final Set<PlanNode> loadsAhead = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
     /// Returns the batching of this plan and another together.
     Batching with(Batching other) {
@@ -29,34 +29,18 @@ public final class Batching {
             both.lookingAhead.putAll(each.lookingAhead);
             both.splitScans.putAll(each.splitScans);
             both.sequenceColumns.putAll(each.sequenceColumns);
-            both.lazy.addAll(each.lazy);
+            both.loadsAhead.addAll(each.loadsAhead);
         }
         return both;
     }
 
-    /// Marks the nodes that only carry the rows of a change to its writer, from the change's input
-    /// down. Each reads values by column references alone.
-    public void addChangeInput(PlanNode node) {
-        boolean carriesRows =
-                switch (node) {
-                    case PlanNode.Scan _,
-                            PlanNode.Project _,
-                            PlanNode.Filter _,
-                            PlanNode.Materialize _ ->
-                            true;
-                    case PlanNode.HashJoin _, PlanNode.NestedLoop _, PlanNode.LookupJoin _ -> true;
-                    case PlanNode.BatchedJoin _, PlanNode.LateralJoin _, PlanNode.With _ -> true;
-                    case PlanNode.SetOperation operation -> operation.isAppend();
-                    default -> false;
-                };
-        if (carriesRows && lazy.add(node)) {
-            node.inputs().forEach(this::addChangeInput);
-        }
+    public void addLoadsAhead(PlanNode node) {
+        loadsAhead.add(node);
     }
 
-    /// Whether the node may return a [io.quorate.sql.type.LazyValue] in place of a target row's long value.
-    public boolean isLazy(PlanNode node) {
-        return !lazy.isEmpty() && lazy.contains(node);
+    /// Whether the node has no side effects, so that its rows may be read ahead to fetch their long values together.
+    public boolean loadsAhead(PlanNode node) {
+        return loadsAhead.contains(node);
     }
 
     /// @param filter over the scan without its filter

@@ -14,6 +14,12 @@ public interface Evaluator {
         return Boolean.TRUE.equals(evaluate(frame, row));
     }
 
+    /// Returns the variant that does not read a long value which is its result, and returns the
+    /// [io.quorate.sql.type.LazyValue] in its place.
+    default Evaluator leavingUnread() {
+        return this;
+    }
+
     @Nullable Object[] NO_ROW = new Object[0];
 
     /// The values of all, over one row. Large ones count as statement memory while the rest is computed.

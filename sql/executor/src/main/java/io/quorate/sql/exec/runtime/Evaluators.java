@@ -15,6 +15,7 @@ public final class Evaluators {
     private final IdentityHashMap<Scalar, Evaluator> compiled;
     private final IdentityHashMap<LateGroupedPlan, GroupedSubquery> grouped;
     private final Batching batching;
+    private final ValueLoads valueLoads;
     private final boolean callsVolatileRoutine;
     private final boolean callsVolatileFunction;
     private final boolean usesSessionState;
@@ -25,6 +26,7 @@ public final class Evaluators {
             IdentityHashMap<Scalar, Evaluator> compiled,
             IdentityHashMap<LateGroupedPlan, GroupedSubquery> grouped,
             Batching batching,
+            ValueLoads valueLoads,
             boolean callsVolatileRoutine,
             boolean callsVolatileFunction,
             boolean usesSessionState,
@@ -34,6 +36,7 @@ public final class Evaluators {
         this.rowByRow = rowByRow;
         this.callsVolatileRoutine = callsVolatileRoutine;
         this.batching = batching;
+        this.valueLoads = valueLoads;
         this.compiled = compiled;
         this.grouped = grouped;
     }
@@ -67,6 +70,10 @@ public final class Evaluators {
         return rowByRow.contains(node);
     }
 
+    ValueLoads valueLoads() {
+        return valueLoads;
+    }
+
     Batching batching() {
         return batching;
     }
@@ -87,6 +94,7 @@ public final class Evaluators {
                 union(compiled, other.compiled),
                 union(grouped, other.grouped),
                 ofBoth,
+                valueLoads.with(other.valueLoads),
                 callsVolatileRoutine || other.callsVolatileRoutine,
                 callsVolatileFunction || other.callsVolatileFunction,
                 usesSessionState || other.usesSessionState,

@@ -82,6 +82,10 @@ public final class Run {
         return evaluators.batching();
     }
 
+    public ValueLoads valueLoads() {
+        return evaluators.valueLoads();
+    }
+
     OperatorFactory operators() {
         return operators;
     }

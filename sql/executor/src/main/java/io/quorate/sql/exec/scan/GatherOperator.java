@@ -14,6 +14,7 @@ import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.row.LongReference;
+import io.quorate.sql.row.NeededValues;
 import io.quorate.sql.vector.Column;
 import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class GatherOperator implements Operator {
 
     private final PlanNode.Gather node;
     private final Frame frame;
+    private final NeededValues needed;
     private int expectedRows;
     private final int width;
     private final int[] positions;
@@ -70,6 +72,7 @@ public final class GatherOperator implements Operator {
         this.node = node;
         this.frame = frame;
         width = node.scan().table().table().columns().size();
+        needed = frame.run().valueLoads().neededOf(node);
         keyFilters = new RuntimeFilters(node);
         positions = node.positions().stream().mapToInt(Integer::intValue).toArray();
     }
@@ -136,7 +139,7 @@ public final class GatherOperator implements Operator {
         if (gathering == null && ranges.size() > 1) {
             scanAtGateway();
         } else if (gathering == null) {
-            Operator local = new TableScanOperator(localScan(), ranges.getFirst(), frame);
+            Operator local = new TableScanOperator(localScan(), ranges.getFirst(), needed, frame);
             Meter meter = frame.context().meter();
             scan = meter == null ? local : new MeasuredOperator(local, meter, node.scan());
             scan.open();
@@ -167,7 +170,7 @@ public final class GatherOperator implements Operator {
                     TableScanOperator.decodeLazily(node.scan().table(), false, found, frame);
             if (frame.passes(node.scan().filter(), values)) {
                 if (LongReference.areIn(found.value())) {
-                    frame.run().longValues().load(values);
+                    frame.run().longValues().load(values, needed);
                 }
                 probedRows++;
                 return values;
@@ -222,14 +225,14 @@ public final class GatherOperator implements Operator {
 
     private void scanRange(KeyRange range) {
         rows = null;
-        scan = new TableScanOperator(localScan(), range, frame);
+        scan = new TableScanOperator(localScan(), range, needed, frame);
         scan.open();
     }
 
     private @Nullable Object[] row(Column[] columns, int number) {
         @Nullable Object[] values = reused == null ? new Object[width] : reused;
         for (int i = 0; i < positions.length; i++) {
-            values[positions[i]] = columns[i].get(number);
+            values[positions[i]] = columns[i].getUnread(number);
         }
         return values;
     }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.Expr;
@@ -20,6 +21,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.row.ColumnSource;
+import io.quorate.sql.row.NeededValues;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.version.RequiredVersion;
@@ -101,6 +103,11 @@ public final class Gathering implements AutoCloseable {
             long limit = RowOperators.limit(node.limit(), frame);
             long offset = RowOperators.offset(node.offset(), frame);
             fragment = fragment.withLimit(limit + offset < 0 ? Long.MAX_VALUE : limit + offset);
+        }
+        NeededValues needed = frame.run().valueLoads().neededOf(node);
+        if (!needed.isAll()
+                && frame.context().clusterVersion() >= ClusterFeature.UNREAD_VALUES.since()) {
+            fragment = fragment.withNeeded(needed, node.positions());
         }
         ByteSlice code = FragmentCodec.write(fragment.withKeyFilters(keyFilters.filters()));
         if (frame.context().keyMeter() != null) {
@@ -190,6 +197,9 @@ public final class Gathering implements AutoCloseable {
         keysRead += FragmentResult.keysRead(piece.result());
         FragmentResult result = FragmentResult.read(types, piece.result());
         if (result != null) {
+            if (fragment.output() instanceof Fragment.Output.Rows) {
+                result.placeLongValues(frame.run().longValues());
+            }
             rowsRead += result.rowsRead();
             rowsGiven += result.count();
         }

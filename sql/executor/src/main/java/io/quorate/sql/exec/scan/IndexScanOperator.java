@@ -16,7 +16,7 @@ public final class IndexScanOperator implements Operator {
     private final PlanNode.IndexScan node;
     private final Frame frame;
     private final RowDecoder decoder;
-    private final LongValuePrefetch prefetch;
+    private final LongValuePrefetch<KeyValue> prefetch;
     private int expectedRows;
     private final IndexReader reader;
 
@@ -26,14 +26,14 @@ public final class IndexScanOperator implements Operator {
         boolean indexOnly = node.isIndexOnly();
         this.decoder =
                 new RowDecoder(
-                        node,
+                        frame.run().valueLoads().neededOf(node),
                         node.table(),
                         indexOnly ? node.access().index() : null,
                         node.withKey(),
                         node.filter(),
                         frame);
         this.reader = new IndexReader(node.table(), node.access(), indexOnly, frame);
-        prefetch = new LongValuePrefetch(decoder, frame.run().longValues());
+        prefetch = new LongValuePrefetch<>(decoder, frame.run().longValues());
     }
 
     @Override

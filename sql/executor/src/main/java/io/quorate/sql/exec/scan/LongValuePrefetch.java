@@ -1,10 +1,7 @@
 package io.quorate.sql.exec.scan;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.memory.StatementMemory;
-import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.sql.row.LongPieces;
-import io.quorate.sql.row.LongReference;
+import io.quorate.sql.row.LongValue;
 import io.quorate.sql.row.LongValueReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,41 +10,43 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Passes on the stored rows of a scan, and fetches the long values of several in one request.
+/// Passes on stored or decoded rows, and fetches the long values of several in one request.
 ///
-/// It reads ahead only from a row whose long values are needed. Its batches grow, so that a scan
-/// which ends early has fetched at most twice what it used.
-final class LongValuePrefetch {
+/// It reads ahead only from a row whose long values are needed. Its batches grow, so that a reader
+/// who ends early has fetched at most twice what it used.
+final class LongValuePrefetch<R> {
     private static final int BATCH_ROWS_MAX = 64;
 
-    private final RowDecoder decoder;
+    /// Describes the rows that are passed on.
+    interface Rows<R> {
+        /// Returns the long values of a row that are worth fetching ahead.
+        List<LongValue> expectedValues(R row);
+
+        /// Returns about the bytes of a row without its long values.
+        long bytesOf(R row);
+    }
+
+    private final Rows<R> rows;
     private final LongValueReader reader;
-    private final Deque<KeyValue> ahead = new ArrayDeque<>(0);
+    private final Deque<R> ahead = new ArrayDeque<>(0);
     private int batchRows = 1;
 
     /// Whether reading ahead has met the end of the rows.
     private boolean isDrained;
 
-    LongValuePrefetch(RowDecoder decoder, LongValueReader reader) {
-        this.decoder = decoder;
+    LongValuePrefetch(Rows<R> rows, LongValueReader reader) {
+        this.rows = rows;
         this.reader = reader;
     }
 
     /// Returns the next row of the source; null after the last.
-    @Nullable KeyValue next(Supplier<@Nullable KeyValue> source) {
+    @Nullable R next(Supplier<@Nullable R> source) {
         if (hasReadAhead()) {
-            return ahead.poll();
+            return poll();
         }
-        KeyValue first = source.get();
-        if (first != null && !decoder.expectedReferences(first).isEmpty()) {
-            int rowsMax = batchRows;
-            batchRows = Math.min(BATCH_ROWS_MAX, 2 * batchRows);
-            var _ =
-                    StatementMemory.pages()
-                            .read(
-                                    rowsMax,
-                                    LongValueReader.BATCH_BYTES_MAX,
-                                    bytesMax -> fetch(first, source, rowsMax, bytesMax));
+        R first = source.get();
+        if (first != null && !rows.expectedValues(first).isEmpty()) {
+            fetchFrom(first, source, 0);
         }
         return first;
     }
@@ -56,33 +55,51 @@ final class LongValuePrefetch {
         return isDrained || !ahead.isEmpty();
     }
 
+    /// Returns the next row that was read ahead; null at the end of the source.
+    @Nullable R poll() {
+        return ahead.poll();
+    }
+
+    /// Fetches the values of a row, and of the rows that it reads ahead from the source.
+    ///
+    /// @param wantedRows how many rows will be used, with the first; 0 or less if that is unknown
+    void fetchFrom(R first, Supplier<@Nullable R> source, long wantedRows) {
+        int rowsMax = (int) Math.min(BATCH_ROWS_MAX, wantedRows > 0 ? wantedRows : batchRows);
+        batchRows = Math.min(BATCH_ROWS_MAX, 2 * rowsMax);
+        var _ =
+                StatementMemory.pages()
+                        .read(
+                                rowsMax,
+                                LongValueReader.BATCH_BYTES_MAX,
+                                bytesMax -> fetch(first, source, rowsMax, bytesMax));
+    }
+
     /// Returns the bytes of the values that it has fetched.
-    private long fetch(
-            KeyValue first, Supplier<@Nullable KeyValue> source, int rowsMax, long bytesMax) {
-        List<ByteSlice> keys = new ArrayList<>();
+    private long fetch(R first, Supplier<@Nullable R> source, int rowsMax, long bytesMax) {
+        List<LongValue> values = new ArrayList<>();
         long bytes = 0;
-        for (KeyValue row = first; row != null; ) {
-            List<LongReference> references = decoder.expectedReferences(row);
-            long rowBytes = row.value().length();
-            for (LongReference each : references) {
-                rowBytes += LongPieces.fetchedBytes(row.key(), each);
+        for (R row = first; row != null; ) {
+            List<LongValue> expected = rows.expectedValues(row);
+            long rowBytes = rows.bytesOf(row);
+            for (LongValue each : expected) {
+                rowBytes += each.fetchedBytes();
             }
             if (bytes + rowBytes > bytesMax) {
                 break;
             }
             bytes += rowBytes;
-            keys.addAll(LongPieces.keysOf(row.key(), references));
+            values.addAll(expected);
             row = ahead.size() + 1 < rowsMax ? readAhead(source) : null;
         }
-        if (keys.size() > 1) {
-            StatementMemory.need(bytes);
-            reader.prefetch(keys);
+        StatementMemory.need(bytes);
+        if (values.size() > 1) {
+            reader.prefetch(values);
         }
         return bytes;
     }
 
-    private @Nullable KeyValue readAhead(Supplier<@Nullable KeyValue> source) {
-        KeyValue row = source.get();
+    private @Nullable R readAhead(Supplier<@Nullable R> source) {
+        R row = source.get();
         if (row == null) {
             isDrained = true;
         } else {
@@ -91,7 +108,7 @@ final class LongValuePrefetch {
         return row;
     }
 
-    /// Forgets the rows of a scan that has ended.
+    /// Forgets the rows of a source that has ended.
     void clear() {
         ahead.clear();
         isDrained = false;

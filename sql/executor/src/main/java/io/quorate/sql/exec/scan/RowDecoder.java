@@ -8,11 +8,12 @@ import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.plan.IndexAccess;
-import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.plan.ValueUses;
 import io.quorate.sql.row.LongReference;
 import io.quorate.sql.row.LongValue;
 import io.quorate.sql.row.LongValueReader;
+import io.quorate.sql.row.NeededValues;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.LazyValue;
 import java.util.BitSet;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decodes and filters the stored rows or index entries of a scan. Once a row has been rejected, it decodes the tested
 /// columns first, and the others only for rows that pass.
-public final class RowDecoder {
+public final class RowDecoder implements LongValuePrefetch.Rows<KeyValue> {
     private final TableRows table;
     private final @Nullable IndexDescriptor covering;
     private final boolean withKey;
@@ -32,8 +33,10 @@ public final class RowDecoder {
     private final Frame frame;
     private final LongValueReader longValues;
 
-    /// Whether the rows keep a [LongValue] in the place of each long value.
-    private final boolean isLazy;
+    private final NeededValues needed;
+
+    /// The needed values and those that the filter reads; null until a row has long values.
+    private @Nullable NeededValues expected;
 
     private int cutOffSlot;
     private @Nullable Predicate<@Nullable Object> cutOff;
@@ -45,11 +48,11 @@ public final class RowDecoder {
     private boolean hasRejected;
     private boolean isDivided;
 
-    /// @param scan the node that returns the rows; null if they always need their long values
+    /// @param needed the long values to load. The rows keep a [LongValue] for each of the others
     /// @param covering the index whose entries are read in place of rows
     /// @param withKey whether the row's key follows its columns
     public RowDecoder(
-            @Nullable PlanNode scan,
+            NeededValues needed,
             TableRows table,
             @Nullable IndexDescriptor covering,
             boolean withKey,
@@ -64,15 +67,24 @@ public final class RowDecoder {
         filter = frame.optionalEvaluator(condition);
         early = table;
         longValues = frame.run().longValues();
-        isLazy = withKey && scan != null && frame.run().batching().isLazy(scan);
+        this.needed = needed;
     }
 
-    /// Returns the references of a stored row that are worth fetching before it is decoded. There are
-    /// none once a row has been rejected, since this one might be too.
-    List<LongReference> expectedReferences(KeyValue stored) {
-        return isLazy || hasRejected || !hasLongValues(stored)
-                ? List.of()
-                : table.wantedReferences(stored.value());
+    /// Expects no values once a row has been rejected, since this one might be too.
+    @Override
+    public List<LongValue> expectedValues(KeyValue stored) {
+        if (hasRejected || !hasLongValues(stored)) {
+            return List.of();
+        }
+        if (expected == null) {
+            expected = needed.plus(ValueUses.of(condition));
+        }
+        return table.longValues(stored.key(), stored.value(), longValues, expected);
+    }
+
+    @Override
+    public long bytesOf(KeyValue stored) {
+        return stored.value().length();
     }
 
     private boolean hasLongValues(KeyValue stored) {
@@ -85,9 +97,7 @@ public final class RowDecoder {
             if (withKey) {
                 frame.run().wideTargets().note(stored.key(), stored.value());
             }
-            if (!isLazy) {
-                longValues.load(row);
-            }
+            longValues.load(row, needed);
         }
         return row;
     }

@@ -9,6 +9,7 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.NeededValues;
 import io.quorate.sql.row.TableRows;
 import io.quorate.txn.internal.Transaction.RowCursor;
 import java.util.Arrays;
@@ -25,22 +26,23 @@ public final class TableScanOperator implements Operator {
 
     private final Frame frame;
     private final RowDecoder decoder;
-    private final LongValuePrefetch prefetch;
+    private final LongValuePrefetch<KeyValue> prefetch;
     private int expectedRows;
     private @Nullable RowCursor cursor;
 
     public TableScanOperator(PlanNode.TableScan node, Frame frame) {
-        this(node, null, frame);
+        this(node, null, frame.run().valueLoads().neededOf(node), frame);
     }
 
     /// Reads part of a scan that the caller has counted.
-    TableScanOperator(PlanNode.TableScan node, @Nullable KeyRange part, Frame frame) {
+    TableScanOperator(
+            PlanNode.TableScan node, @Nullable KeyRange part, NeededValues needed, Frame frame) {
         this.node = node;
         this.part = part;
         this.frame = frame;
         this.decoder =
-                new RowDecoder(node, node.table(), null, node.withKey(), node.filter(), frame);
-        prefetch = new LongValuePrefetch(decoder, frame.run().longValues());
+                new RowDecoder(needed, node.table(), null, node.withKey(), node.filter(), frame);
+        prefetch = new LongValuePrefetch<>(decoder, frame.run().longValues());
     }
 
     public static KeyRange rangeOf(PlanNode.TableScan node) {

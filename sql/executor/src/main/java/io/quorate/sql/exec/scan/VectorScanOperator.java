@@ -24,6 +24,7 @@ import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.NeededValues;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.VectorEntries;
 import io.quorate.sql.type.SqlType;
@@ -119,7 +120,9 @@ public final class VectorScanOperator implements Operator {
         this.node = node;
         this.frame = frame;
         nearest = Check.present(node.access().nearest(), "the scan is of a vector index");
-        decoder = new RowDecoder(null, node.table(), null, node.withKey(), node.filter(), frame);
+        decoder =
+                new RowDecoder(
+                        NeededValues.ALL, node.table(), null, node.withKey(), node.filter(), frame);
         distance = VectorEntries.orderingOf(node.access().index()).distance();
         memory = frame.run().workspace().spillable();
     }
@@ -272,7 +275,8 @@ public final class VectorScanOperator implements Operator {
                 columns.or(Exprs.slots(condition.expr()));
             }
             TableRows rows = new TableRows(node.table().table(), columns);
-            rejectedDecoder = new RowDecoder(null, rows, null, node.withKey(), condition, frame);
+            rejectedDecoder =
+                    new RowDecoder(NeededValues.ALL, rows, null, node.withKey(), condition, frame);
         }
         @Nullable Object[] row = rejectedDecoder.decode(stored);
         return row == null ? null : frame.evaluate(nearest.indexed(), row);

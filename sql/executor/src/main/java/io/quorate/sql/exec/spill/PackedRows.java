@@ -24,7 +24,7 @@ final class PackedRows {
 
     private final Account account;
     private final SortOrder order;
-    private final RowCodec codec = new RowCodec();
+    private final RowCodec codec = RowCodec.local();
     private final int runBytes;
 
     /// Rows as they came.

@@ -8,7 +8,6 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonBytes;
 import io.quorate.sql.json.path.JsonPath;
-import io.quorate.sql.row.LongReference;
 import io.quorate.sql.row.LongValue;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.type.BitString;
@@ -169,11 +168,9 @@ public final class RowCodec {
             case ARRAY -> getArray(in);
             case RECORD -> getRecord(in);
             case LONG_VALUE ->
-                    new LongValue(
+                    LongValue.readReference(
+                            in,
                             Check.present(readers, "the codec is local").get(in.getVarInt()),
-                            ByteSlice.wrap(in.getBytes().toByteArray()),
-                            LongReference.readAll(in),
-                            in.getVarInt(),
                             types.get(in.getVarInt()));
             case TYPED -> {
                 SqlType type = types.get(in.getVarInt());
@@ -193,10 +190,8 @@ public final class RowCodec {
         }
         out.putByte(LONG_VALUE);
         out.putVarInt(readers.indexOf(value.reader()));
-        out.putBytes(value.rowKey());
-        LongReference.writeAll(value.ofRow(), out);
-        out.putVarInt(value.index());
         out.putVarInt(numberOf(value.type()));
+        value.writeReference(out);
     }
 
     private void putTyped(TypedValue value, ByteWriter out) {

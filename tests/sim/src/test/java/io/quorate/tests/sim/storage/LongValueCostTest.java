@@ -75,6 +75,10 @@ class LongValueCostTest {
                 "MERGE INTO article USING generate_series(11, 11) g ON id = g WHEN MATCHED THEN UPDATE SET views = g",
                 "INSERT INTO touched VALUES (1) ON CONFLICT (id) DO UPDATE SET views = touched.views + 1",
                 "UPDATE touched SET views = views + 1",
+                "UPDATE touched SET views = views + 1, body = body",
+                "UPDATE part SET body = CASE WHEN views < 0 THEN 'new' ELSE body END WHERE id < 8",
+                "INSERT INTO touched VALUES (1) ON CONFLICT (id) DO UPDATE SET body = coalesce(excluded.body, touched.body)",
+                "MERGE INTO touched USING (VALUES (1, NULL)) s (n, text) ON id = n WHEN MATCHED THEN UPDATE SET body = coalesce(text, body)",
                 "UPDATE part SET views = views + 1 WHERE id < 8",
             })
     void anUpdateNeitherReadsNorLogsTheTextThatItKeeps(String script) {
@@ -115,6 +119,14 @@ class LongValueCostTest {
                 "1 | SELECT body FROM article WHERE id = 30",
                 "1 | SELECT body FROM article WHERE title = 'title 31'",
                 "3 | SELECT body FROM article ORDER BY id LIMIT 3 OFFSET 40",
+                "0 | BEGIN; UPDATE article SET views = 1 WHERE id = 1; SELECT count(body), max(octet_length(body)) FROM article; ROLLBACK",
+                "2 | BEGIN; SET LOCAL work_mem = '64kB'; SELECT * FROM article, generate_series(1, 50) g ORDER BY title, g OFFSET 4999; ROLLBACK",
+                "2 | BEGIN; SELECT * FROM article ORDER BY title LIMIT 2 FOR UPDATE; ROLLBACK",
+                "1 | BEGIN; DECLARE c CURSOR FOR SELECT * FROM article ORDER BY title; FETCH 1 c; ROLLBACK",
+                "2 | SELECT DISTINCT ON (id % 2) * FROM article ORDER BY id % 2, title",
+                "2 | WITH a AS (SELECT * FROM article) SELECT *, (SELECT count(*) FROM a) FROM a ORDER BY title LIMIT 2",
+                "1 | SELECT length(body), g FROM article, generate_series(1, 500) g WHERE id = 30",
+                "100 | SELECT md5(body) FROM article",
             })
     void aStatementReadsOnlyTheTextsThatItUses(int texts, String script) {
         stores.count(stores.connect(2), script);
