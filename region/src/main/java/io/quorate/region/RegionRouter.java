@@ -613,14 +613,15 @@ public final class RegionRouter implements RegionClient {
                     : judge(route, target, call(target, call.decliningLargeReply()));
         }
 
-        /// Repeats a declined read in its turn. The wait does not count against the timeout, since
-        /// the region works.
+        /// Repeats a declined read in its turn. The wait for the permit does not count against the
+        /// timeout, but the tries do, since the region may have failed meanwhile.
         private Next callWithPermit(RegionLocation route, NodeId target, RegionCall call) {
             Permits permits = largeReplies.queued();
+            long beganNanos = env.clock().nanos();
             boolean hasPermit = permits.acquire(false, PERMIT_WAIT_NANOS);
-            backoff.restartTimeout();
+            backoff.extendTimeout(env.clock().nanos() - beganNanos);
             if (!hasPermit) {
-                return new Next.TryLater();
+                return new Next.TryAtOnce();
             }
             try {
                 return judge(route, target, call(target, call));

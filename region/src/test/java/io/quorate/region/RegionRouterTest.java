@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
@@ -31,11 +32,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RegionRouterTest {
     private static final NodeId NODE = new NodeId(1);
@@ -128,6 +131,46 @@ class RegionRouterTest {
             }
             world.runFor(Duration.ofSeconds(10));
             assertThat(answered).hasSize(30).isSorted();
+        }
+    }
+
+    /// Two other reads hold the early permits, so each try takes a queued one.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 8})
+    void declinedReadsTimeOutAtARegionThatStaysBusy(int readers) {
+        try (SimWorld world = new SimWorld(1)) {
+            world.machine(NODE).start();
+            Env env = world.machine(NODE).env();
+            Promise<RegionReply> never = new Promise<>();
+            AtomicInteger calls = new AtomicInteger();
+            Replying region =
+                    new Replying(call -> {
+                        if (calls.incrementAndGet() <= 2) {
+                            return never.await();
+                        }
+                        if (call.declinesLargeReply()) {
+                            return LargeReplies.DECLINED;
+                        }
+                        env.tasks().sleepNanos(200_000_000L);
+                        return new RegionError.ServerBusy("it has no majority");
+                    });
+            RegionRouter router = new RegionRouter(env, region, () -> List.of(NODE));
+            List<SendResult> results = new ArrayList<>();
+            for (int i = 0; i < 2 + readers; i++) {
+                env.tasks()
+                        .start(
+                                "reader",
+                                () ->
+                                        results.add(
+                                                router.send(
+                                                        KEY,
+                                                        1_000_000_000L,
+                                                        RegionRouterTest::get)));
+            }
+            world.runFor(Duration.ofSeconds(10));
+            assertThat(results)
+                    .hasSize(readers)
+                    .hasOnlyElementsOfType(SendResult.Unavailable.class);
         }
     }
 

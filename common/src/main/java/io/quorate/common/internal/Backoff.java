@@ -71,6 +71,11 @@ public final class Backoff {
         beganNanos = env.clock().nanos();
     }
 
+    /// Takes time that has passed for another reason out of the time spent.
+    public void extendTimeout(long nanos) {
+        beganNanos += nanos;
+    }
+
     private void sleep(long mostNanos) {
         long half = nextNanos / 2;
         long nanos = half + (long) (env.random().nextDouble() * half);
