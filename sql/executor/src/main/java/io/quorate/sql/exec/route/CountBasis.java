@@ -2,14 +2,15 @@ package io.quorate.sql.exec.route;
 
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.Evaluators;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// What the number in a statement's command tag depends on. That decides whether the tag may be sent
 /// while a version that the transaction has locked is still pending.
@@ -84,20 +85,16 @@ public enum CountBasis {
     /// Whether assigning columns can change a primary key, a unique key that a foreign key could pass
     /// on to one, or the partition in which a key is found.
     private static boolean changesKey(PlanNode.ChangedTable table, int[] positions) {
-        BitSet changed = new BitSet();
-        Arrays.stream(positions).forEach(changed::set);
-        for (PlanNode.GeneratedColumn column : table.generated()) {
-            if (column.inputs().stream().anyMatch(changed::get)) {
-                changed.set(column.position());
-            }
-        }
+        Predicate<ColumnDescriptor> isAssigned = SingleRequest.isAssigned(table, positions);
+        BitSet inRoot = SingleRequest.changedPositions(table, isAssigned);
         PlanNode.Members members = table.members();
         if (members != null
                 && members.keys().stream()
-                        .anyMatch(key -> Exprs.slots(key.expr()).intersects(changed))) {
+                        .anyMatch(key -> Exprs.slots(key.expr()).intersects(inRoot))) {
             return true;
         }
         for (PlanNode.ChangedTable stored : table.stored()) {
+            BitSet changed = SingleRequest.changedPositions(stored, isAssigned);
             for (IndexDescriptor index : stored.rows().table().indexes()) {
                 if ((index.primary() || (index.isDistinct() && !index.isPartial()))
                         && SingleRequest.isKeyAmong(stored, index, changed::get)) {

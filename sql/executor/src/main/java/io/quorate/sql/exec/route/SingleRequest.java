@@ -88,10 +88,31 @@ public final class SingleRequest {
     }
 
     private static boolean probesIndex(PlanNode.Update update) {
-        List<ColumnDescriptor> columns = update.table().rows().table().columns();
-        List<String> assigned =
-                Arrays.stream(update.positions()).mapToObj(at -> columns.get(at).name()).toList();
-        return probesIndex(update.table(), column -> assigned.contains(column.name()));
+        return probesIndex(update.table(), isAssigned(update.table(), update.positions()));
+    }
+
+    /// Recognizes assigned columns by name, since a partition or inheritor may have another order.
+    static Predicate<ColumnDescriptor> isAssigned(PlanNode.ChangedTable changed, int[] positions) {
+        List<ColumnDescriptor> columns = changed.rows().table().columns();
+        List<String> names =
+                Arrays.stream(positions).mapToObj(at -> columns.get(at).name()).toList();
+        return column -> names.contains(column.name());
+    }
+
+    /// Returns the positions of a table's chosen columns, and of those generated from them.
+    static BitSet changedPositions(
+            PlanNode.ChangedTable changed, Predicate<ColumnDescriptor> isChosen) {
+        List<ColumnDescriptor> columns = changed.rows().table().columns();
+        BitSet positions = new BitSet();
+        for (int at = 0; at < columns.size(); at++) {
+            positions.set(at, isChosen.test(columns.get(at)));
+        }
+        for (PlanNode.GeneratedColumn column : changed.generated()) {
+            if (column.inputs().stream().anyMatch(positions::get)) {
+                positions.set(column.position());
+            }
+        }
+        return positions;
     }
 
     /// Whether a change of the chosen columns reads what a [computed][IndexRecords] index holds for
@@ -100,15 +121,7 @@ public final class SingleRequest {
             PlanNode.ChangedTable changed, Predicate<ColumnDescriptor> isChosen) {
         for (PlanNode.ChangedTable stored : changed.stored()) {
             TableDescriptor table = stored.rows().table();
-            BitSet positions = new BitSet();
-            for (int at = 0; at < table.columns().size(); at++) {
-                positions.set(at, isChosen.test(table.columns().get(at)));
-            }
-            for (PlanNode.GeneratedColumn column : stored.generated()) {
-                if (column.inputs().stream().anyMatch(positions::get)) {
-                    positions.set(column.position());
-                }
-            }
+            BitSet positions = changedPositions(stored, isChosen);
             for (IndexDescriptor index : table.secondary()) {
                 if (IndexRecords.isComputed(table, index)
                         && (IndexRecords.isRecorded(index)

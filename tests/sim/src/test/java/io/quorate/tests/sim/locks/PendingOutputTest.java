@@ -299,6 +299,27 @@ final class PendingOutputTest {
         expectAfterLoss(queue(cases, ADD + "; " + add));
     }
 
+    @Test
+    void aKeyIsRecognizedInAPartitionWithAnotherOrderOfColumns() {
+        open(false);
+        database.connect(leader)
+                .run(
+                        """
+                        CREATE TABLE p (id int, n int, other int, kind int) PARTITION BY LIST (kind); \
+                        CREATE TABLE part (other int, n int, kind int, id int PRIMARY KEY); \
+                        ALTER TABLE p ATTACH PARTITION part DEFAULT; \
+                        INSERT INTO p VALUES (10, 0), (20, 0)\
+                        """);
+        List<Case> cases =
+                List.of(
+                        Case.survives(
+                                "BEGIN / UPDATE p SET id = id + n WHERE id = :k",
+                                "UPDATE 1",
+                                "UPDATE 1"),
+                        Case.goes("BEGIN / UPDATE p SET other = n WHERE id = :k", "UPDATE 1"));
+        expectAfterLoss(queue(cases, ADD + "; UPDATE p SET n = n + 1 WHERE id = :k"));
+    }
+
     /// Durable changes make two runs stale. The third locks a row on a pending version that no
     /// longer matches.
     @Test
