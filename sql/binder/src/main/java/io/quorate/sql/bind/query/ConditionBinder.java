@@ -278,16 +278,24 @@ final class ConditionBinder {
             return inOneByOne(list, operand, values, values.size() > 1 ? ofAll : null);
         }
         // As in PostgreSQL, only the values that read no column form a list. It is looked at first:
-        // where it decides, the others are not computed, and raise no errors.
+        // where it decides, the others are not computed, and raise no errors. Arrays all stay in
+        // the list, which casts them to one type.
+        boolean isOfArrays = ofAll != null && ofAll.isArray();
         List<Expr> fixed = new ArrayList<>();
         List<Expr> others = new ArrayList<>();
-        values.forEach(value -> (Exprs.slots(value).isEmpty() ? fixed : others).add(value));
+        for (Expr value : values) {
+            (isOfArrays || Exprs.slots(value).isEmpty() ? fixed : others).add(value);
+        }
         SqlType common =
                 others.isEmpty() ? ofAll : fixed.size() > 1 ? commonType(operand, fixed) : null;
         if (common == null
                 || new CollatedComparisons(binding, position).mixesEqualities(list, common)) {
             binding.repeat(operandSize, values.size() - 1, position);
-            return inOneByOne(list, operand, values, null);
+            return inOneByOne(
+                    list,
+                    asNamed(operand, ofAll, position),
+                    values.stream().map(value -> asNamed(value, ofAll, position)).toList(),
+                    null);
         }
         Expr listed = inFixed(list, operand, fixed, common);
         if (others.isEmpty()) {
@@ -364,8 +372,8 @@ final class ConditionBinder {
     }
 
     /// `regclass` and the like are compared as `oid`, which cannot read a name.
-    private Expr asNamed(Expr value, SqlType common, int position) {
-        return common.kind() == TypeKind.OID && Coercer.isUnknown(value)
+    private Expr asNamed(Expr value, @Nullable SqlType common, int position) {
+        return common != null && common.kind() == TypeKind.OID && Coercer.isUnknown(value)
                 ? coercer.toArgument(value, common, position)
                 : value;
     }
