@@ -373,6 +373,11 @@ public final class Replica implements Comparable<Replica> {
             joining.receive(message);
             return;
         }
+        if (message instanceof Message.TransferLeader transfer && transfer.term() == leadingTerm) {
+            // The state machine must prepare for a forwarded request as for a local one.
+            handle.handOver(ReplicaMembers.nodeOf(transfer.transferee()));
+            return;
+        }
         if (message instanceof Message.VoteRequest) {
             evict(ReplicaMembers.nodeOf(message.from()));
         } else if (message instanceof Message.AppendReply reply

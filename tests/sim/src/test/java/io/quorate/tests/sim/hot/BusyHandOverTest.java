@@ -52,6 +52,30 @@ class BusyHandOverTest {
         }
     }
 
+    @Test
+    void aRowLockSurvivesAHandOverThatAFollowerHasPassedOn() {
+        try (SimulatedDatabase database = new SimulatedDatabase(1, BusyHandOverTest::cluster)) {
+            Connection holder = database.connect(0);
+            assertThat(
+                            holder.ask(
+                                    "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1);"
+                                            + " ALTER TABLE t TRANSFER LEADER TO 1"))
+                    .isEmpty();
+            database.world().runFor(Duration.ofSeconds(5));
+            assertThat(holder.ask("BEGIN; SELECT id FROM t WHERE id = 1 FOR UPDATE"))
+                    .isEqualTo("1");
+            RaftGroup follower =
+                    database.cluster().node(NEW).raft().group(RegionStore.FIRST_REGION.group());
+
+            follower.transferLeadership(NEW);
+            database.world().runFor(Duration.ofSeconds(1));
+
+            assertThat(follower.status().leader()).isEqualTo(NEW);
+            assertThat(database.connect(0).ask("SELECT id FROM t WHERE id = 1 FOR UPDATE NOWAIT"))
+                    .isEqualTo("ERROR 55P03");
+        }
+    }
+
     private static Cluster cluster(SimWorld world, Consumer<Cluster.Node> clients) {
         Cluster cluster = new Cluster(world, clients);
         cluster.limitUncommittedBytes(1);
