@@ -137,7 +137,6 @@ class IndexedComparisonsTest {
                 }
             }
         }
-        System.out.printf("%d faults; keys counted for %d queries%n", faults.size(), counted);
         assertThat(String.join("\n", faults)).isEmpty();
         assertThat(counted).isGreaterThan(10 * PERCENT);
     }
