@@ -372,11 +372,6 @@
       <activation><os><name>linux</name></os></activation>
       <properties><test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages></properties>
     </profile>
-    <!-- The data generators of benchmarks; nothing else needs them. -->
-    <profile>
-      <id>bench</id>
-      <modules><module>bench/tpch</module><module>bench/tpcds</module></modules>
-    </profile>
     <!-- Shading is slow, so the default build leaves it out. -->
     <profile>
       <id>shaded</id>

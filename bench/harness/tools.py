@@ -25,9 +25,9 @@ def maven(folder: Path, *arguments: str) -> None:
     execute(["mvn", "-B", "-ntp", "-q", *arguments], environment={"JAVA_HOME": str(jdk())}, folder=folder)
 
 
-def libraries(pom: Path) -> list[Path]:
-    """Returns the jars of a pom's dependencies. The pom stands alone, and is no module of the build."""
-    folder = cached("libraries", [pom], lambda target: maven(
+def libraries(pom: Path = CHECKOUT / "bench/pom.xml") -> list[Path]:
+    """Returns the jars of the dependencies of a pom that is no module of the build."""
+    folder = cached("libraries", [pom, CHECKOUT / "pom.xml"], lambda target: maven(
         pom.parent, "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies", "-f", str(pom),
         "-DincludeScope=runtime", f"-DoutputDirectory={target}"))
     return sorted(folder.glob("*.jar"))

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// the classes of the build.
 @Scaled
 class ErrorProneTest {
-    private static final Pattern MODULE = Pattern.compile("<module>(?!bench/)(.*?)</module>");
+    private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
 
     /// Bounds the heap that the compiler needs.
     private static final int BATCH_FILES = 300;

@@ -62,12 +62,11 @@ final class Code {
         return new ClassFileImporter().importPaths(classFolders(root()));
     }
 
-    /// The folders of a checkout's Maven modules, without the benchmarks.
+    /// The folders of a checkout's Maven modules.
     static List<String> moduleFolders(Path root) {
         return MODULE.matcher(read(root.resolve("pom.xml")))
                 .results()
                 .map(module -> module.group(1))
-                .filter(module -> !module.startsWith("bench/"))
                 .toList();
     }
 

@@ -1,5 +1,3 @@
-package io.quorate.bench.tpch;
-
 import io.trino.tpch.TpchEntity;
 import io.trino.tpch.TpchTable;
 import java.io.IOException;

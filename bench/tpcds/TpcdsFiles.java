@@ -1,5 +1,3 @@
-package io.quorate.bench.tpcds;
-
 import io.trino.tpcds.Results;
 import io.trino.tpcds.Session;
 import io.trino.tpcds.Table;
