@@ -32,6 +32,7 @@ class ManualTest {
     private static final Pattern REFUSAL = Pattern.compile("(?m)\\| `([^`]+)` \\| (\\w{5}) \\|$");
     private static final Pattern LINK = Pattern.compile("]\\(([\\w./-]*)(?:#([\\w-]+))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+    private static final Pattern WORD = Pattern.compile("\\S+");
     private static final Pattern VERSION = Pattern.compile("<version>(.*?)</version>");
 
     /// Not the shared one: examples split tables, move leaders and leave their objects behind.
@@ -122,6 +123,15 @@ class ManualTest {
                         .contains(link.group(2));
             }
         }
+    }
+
+    /// Counts words as `wc -w` does. To make room on a page, leave something out.
+    @ParameterizedTest
+    @CsvSource({"transactions.md, 2100", "schema-changes.md, 900"})
+    void pagesKeepTheirBudgets(String page, int wordsMax) throws IOException {
+        assertThat(find(WORD, ROOT.resolve("docs").resolve(page)).size())
+                .as("the words of %s", page)
+                .isLessThanOrEqualTo(wordsMax);
     }
 
     @Test
