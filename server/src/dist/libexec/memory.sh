@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Finds the memory that `quorate node` can count on. docs/reference/operations/memory.md states the rules.
+# Finds the memory that `quorate node` can count on. docs/limits.md describes the defaults.
 
 # The budget of the standard sizes: a heap of 2 GiB, 512 MiB for storage, and 512 MiB for the JVM.
 standard_memory_mib=3072

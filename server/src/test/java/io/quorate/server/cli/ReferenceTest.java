@@ -65,7 +65,7 @@ come from [the environment or a file](operations/install.md#configuration).
 """
 # Metrics
 
-Each node reports these at [`/metrics`](monitoring/monitoring.md#metrics), and its counters and gauges in `quorate_internal.metrics`.
+Each node reports these at [`/metrics`](../monitoring.md#metrics-and-alerts), and its counters and gauges in `quorate_internal.metrics`.
 A name that ends in `_total` is a counter, and a duration is a histogram.
 
 | Name | Meaning |

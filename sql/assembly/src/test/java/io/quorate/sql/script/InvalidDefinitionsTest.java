@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Stored definitions that are now refused keep working, and the upgrading guide finds and corrects
 /// them.
 class InvalidDefinitionsTest {
-    private static final Path GUIDE = Path.of("../../docs/reference/operations/upgrading.md");
+    private static final Path GUIDE = Path.of("../../docs/guides/upgrading.md");
 
     @ParameterizedTest
     @ValueSource(strings = {QuorateSql.DATABASE, "copy"})

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real processes join and leave, as docs/reference/operations/cluster.md describes.
+/// Real processes join and leave, as docs/cluster.md describes.
 final class ElasticClusterTest {
     /// Written by `quorate start`, whose cluster is named `local`.
     private static final Path RELEASED_DATA =

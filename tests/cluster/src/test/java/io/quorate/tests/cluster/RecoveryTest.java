@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What docs/reference/operations/cluster.md promises an operator, on real processes.
+/// What docs/cluster.md promises an operator, on real processes.
 @LongTier
 final class RecoveryTest {
     private static final String MAIN = QuorateCommand.class.getName();

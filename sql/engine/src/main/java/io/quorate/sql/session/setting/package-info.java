@@ -1,5 +1,5 @@
 /// Session settings: which ones exist, the values they accept, and how changes follow transactions.
-/// A setting either takes effect or raises a notice that it has none (docs/reference/sql/settings.md).
+/// A setting either takes effect or raises a notice that it has none (docs/sql-additions.md).
 @NullMarked
 package io.quorate.sql.session.setting;
 

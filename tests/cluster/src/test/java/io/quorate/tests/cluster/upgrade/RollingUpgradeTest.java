@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Upgrades three node processes of an earlier [Release] one by one, as docs/reference/operations/upgrading.md describes. A [Workload]
+/// Upgrades three node processes of an earlier [Release] one by one, as docs/guides/upgrading.md describes. A [Workload]
 /// and [HotAccounts] write throughout, and each mix of releases serves all of [Traffic]. A [SlotConsumer] and a [Subscriber] stream throughout too.
 @LongTier(minutes = 25)
 final class RollingUpgradeTest {
