@@ -127,7 +127,9 @@ class ManualTest {
 
     /// Counts words as `wc -w` does. To make room on a page, leave something out.
     @ParameterizedTest
-    @CsvSource({"transactions.md, 2100", "schema-changes.md, 900",
+    @CsvSource({
+        "transactions.md, 2100",
+        "schema-changes.md, 900",
         "security.md, 1400",
         "replication.md, 1300",
         "cluster.md, 2200",
@@ -138,7 +140,9 @@ class ManualTest {
         "labs.md, 1000",
         "sql-additions.md, 700",
         "guides/moving-in.md, 1700",
-        "guides/upgrading.md, 2000"})
+        "guides/upgrading.md, 2000",
+        "internals/cluster.md, 1500"
+    })
     void pagesKeepTheirBudgets(String page, int wordsMax) throws IOException {
         assertThat(find(WORD, ROOT.resolve("docs").resolve(page)).size())
                 .as("the words of %s", page)
