@@ -558,13 +558,18 @@ public final class TableRows {
     ByteSlice referenceOf(IndexDescriptor index, ByteSlice entryKey, ByteSlice entryValue) {
         ByteSlice reference = readReference(index, new ByteReader(entryValue));
         if (reference.isEmpty()) {
-            ByteReader in = readerAt(entryKey, Buckets.columnsOffset(index));
-            for (int i = 0; i < index.columnIds().size(); i++) {
-                KeyParts.skip(typeOf(index, i), index.orders().get(i), entryKey, in);
-            }
-            reference = in.getRaw(in.remaining());
+            reference = entryKey.slice(endOfColumns(index, index.columnIds().size(), entryKey));
         }
         return reference;
+    }
+
+    /// Returns the offset at which the first columns end in a key of an ordered index.
+    public int endOfColumns(IndexDescriptor index, int columns, ByteSlice key) {
+        ByteReader in = readerAt(key, Buckets.columnsOffset(index));
+        for (int i = 0; i < columns; i++) {
+            KeyParts.skip(typeOf(index, i), index.orders().get(i), key, in);
+        }
+        return in.position();
     }
 
     /// Decodes the first column in a key of an ordered index.

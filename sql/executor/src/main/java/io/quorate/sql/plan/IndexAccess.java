@@ -80,7 +80,23 @@ public record IndexAccess(
 
     /// @param columns the constraints on each leading column; every column but the last has a discrete one
     /// @param byRowKey whether the only column is `ctid`, whose values are whole keys of the primary index
-    public record Span(IndexDescriptor index, List<List<Constraint>> columns, boolean byRowKey) {
+    /// @param skipTo null unless it is a skip scan. The first columns of this span have no
+    ///     constraints, and entries that agree in them form a *group*. The scan may leave out a
+    ///     group's entries that fail the other constraints, and its filter must reject them
+    public record Span(
+            IndexDescriptor index,
+            List<List<Constraint>> columns,
+            boolean byRowKey,
+            @Nullable Span skipTo) {
+        public Span(IndexDescriptor index, List<List<Constraint>> columns, boolean byRowKey) {
+            this(index, columns, byRowKey, null);
+        }
+
+        /// How many leading columns have no constraints.
+        public int skippedColumns() {
+            return (int) columns.stream().takeWhile(List::isEmpty).count();
+        }
+
         /// Whether it names single values for all columns of its index.
         public boolean fixesAllColumns() {
             return !columns.isEmpty()
@@ -166,7 +182,7 @@ public record IndexAccess(
             return Stream.of(nearest.query());
         }
         return Stream.concat(
-                spans.stream()
+                Stream.concat(spans.stream(), Stream.ofNullable(skipTo()))
                         .flatMap(span -> span.columns().stream())
                         .flatMap(List::stream)
                         .flatMap(constraint -> constraint.operands().stream()),
@@ -181,6 +197,11 @@ public record IndexAccess(
     /// of its expression's result may have left entries behind.
     public boolean checksEntries() {
         return recheck != null && recheck.checksEntries();
+    }
+
+    /// Null unless it is a skip scan, which has one span; see [Span#skipTo].
+    public @Nullable Span skipTo() {
+        return spans.isEmpty() ? null : spans.getFirst().skipTo();
     }
 
     public boolean isPoint() {

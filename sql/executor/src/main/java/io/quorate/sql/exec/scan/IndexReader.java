@@ -89,9 +89,23 @@ public final class IndexReader {
             case RANGES -> {
                 List<KeyRange> ranges = KeyRanges.ranges(rows, access, access.index(), frame, row);
                 ScanCounts.ofRanges(rows, access, access.index(), ranges.size(), frame);
+                IndexAccess.Span skipTo = access.skipTo();
                 cursor =
-                        RangeCursor.of(
-                                statement, access.index(), ranges, access.reverse(), expectedRows);
+                        skipTo == null || ranges.isEmpty()
+                                ? RangeCursor.of(
+                                        statement,
+                                        access.index(),
+                                        ranges,
+                                        access.reverse(),
+                                        expectedRows)
+                                : new SkipCursor(
+                                        statement,
+                                        rows,
+                                        skipTo,
+                                        ranges,
+                                        KeyRanges.withinGroup(rows, skipTo, frame, row),
+                                        access.reverse(),
+                                        expectedRows);
             }
             case UNION, TERMS -> startSearch(row, expectedRows);
             case NEAREST -> throw Check.unreachable("a vector index has its own operator");

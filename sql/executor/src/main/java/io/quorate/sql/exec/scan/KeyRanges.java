@@ -109,6 +109,16 @@ public final class KeyRanges {
         return ranges;
     }
 
+    /// Returns the ranges of [Span#skipTo] without the bytes of the skipped columns, ascending and
+    /// disjoint. One without an end reaches to the end of its group.
+    static List<KeyRange> withinGroup(
+            TableRows rows, Span skipTo, Frame frame, @Nullable Object[] row) {
+        List<KeyRange> ranges = new ArrayList<>();
+        new KeyRanges(rows, skipTo, frame, row)
+                .addTo(ranges, List.of(ByteSlice.EMPTY), skipTo.skippedColumns());
+        return ranges;
+    }
+
     /// Adds a range to disjoint ones, which are kept by their starts, unless it is empty or overlaps one of them.
     public static boolean addIfDisjoint(KeyRange range, NavigableMap<ByteSlice, KeyRange> ranges) {
         Map.Entry<ByteSlice, KeyRange> below = ranges.lowerEntry(endOf(range));
@@ -172,9 +182,13 @@ public final class KeyRanges {
             wholePrefixes().forEach(key -> ranges.add(KeyRange.prefix(key)));
             return;
         }
+        addTo(ranges, Buckets.prefixesOf(rows.table(), span.index()), 0);
+    }
+
+    /// Adds the ranges that the columns from `first` on allow behind each start.
+    private void addTo(List<KeyRange> ranges, List<ByteSlice> starts, int first) {
         int last = span.columns().size() - 1;
-        List<ByteSlice> prefixes =
-                combinations(Buckets.prefixesOf(rows.table(), span.index()), Math.max(0, last));
+        List<ByteSlice> prefixes = combinations(starts, first, last);
         Allowed allowed = last < 0 ? new Allowed(null, KeyRange.ALL) : allowed(last);
         if (allowed.values() != null) {
             extended(prefixes, allowed.values()).forEach(key -> ranges.add(KeyRange.prefix(key)));
@@ -220,16 +234,16 @@ public final class KeyRanges {
 
     /// For a span that [fixes all columns][Span#fixesAllColumns]: every combination of their values, in its bucket.
     private List<ByteSlice> wholePrefixes() {
-        List<ByteSlice> keys = combinations(List.of(ByteSlice.EMPTY), span.columns().size());
+        List<ByteSlice> keys = combinations(List.of(ByteSlice.EMPTY), 0, span.columns().size());
         keys.replaceAll(columns -> Buckets.keyOf(rows.table(), span.index(), columns));
         return keys;
     }
 
-    /// Each start with every combination of the values of the first columns.
-    private List<ByteSlice> combinations(List<ByteSlice> starts, int columns) {
+    /// Each start with every combination of the values of the columns from `first` to before `end`.
+    private List<ByteSlice> combinations(List<ByteSlice> starts, int first, int end) {
         span.index().requireCurrent();
         List<ByteSlice> prefixes = starts;
-        for (int column = 0; column < columns; column++) {
+        for (int column = first; column < end; column++) {
             prefixes =
                     extended(
                             prefixes,

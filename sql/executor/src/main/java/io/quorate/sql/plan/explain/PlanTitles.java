@@ -128,6 +128,9 @@ final class PlanTitles {
     }
 
     private static String scanType(PlanNode.IndexScan scan) {
+        if (scan.access().skipTo() != null) {
+            return scan.isIndexOnly() ? "Index Only Skip Scan" : "Index Skip Scan";
+        }
         if (scan.isIndexOnly()) {
             return "Index Only Scan";
         }

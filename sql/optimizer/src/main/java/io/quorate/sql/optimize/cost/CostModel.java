@@ -150,6 +150,14 @@ public final class CostModel {
                 : new Cost(entries * (ENTRY_ROWS + fetchRows), 0, 2, tableBytes);
     }
 
+    /// Finds each group of a skip scan with one request, and reads its ranges with another. One
+    /// more request finds the end of each range of the path.
+    public static Cost skips(AccessPath path, double groups) {
+        return new Cost(RANGE_ROWS + path.seeksPerGroup() * PROBE_ROWS, 0, 2, 0)
+                .multiplyBy(groups)
+                .plus(new Cost(0, 0, path.seeks(), 0));
+    }
+
     /// Reads entries of inverted indexes, and the rows that they lead to.
     public static Cost termSearch(
             TableDescriptor table, double entries, double rows, double fetchRows) {

@@ -228,6 +228,7 @@ public final class RegionPushdown {
                 && access.kind() == IndexAccess.Kind.RANGES
                 && !access.reverse()
                 && access.spans().size() == 1
+                && access.skipTo() == null
                 && access.operands().noneMatch(each -> mayBeCorrelated(each.expr()))
                 && conditionsOf(scan).stream()
                         .allMatch(each ->

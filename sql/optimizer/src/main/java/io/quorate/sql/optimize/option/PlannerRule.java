@@ -54,6 +54,8 @@ public enum PlannerRule {
     CONSTRAINT_EXCLUSION,
     /// Tables are read by an index.
     INDEX_ACCESS,
+    /// An index is searched by a later column for each value of the earlier ones.
+    SKIP_SCAN,
     /// Rows are read by their `ctid`.
     ROW_KEY_ACCESS,
     /// ORDER BY, min and max use the order of an index.

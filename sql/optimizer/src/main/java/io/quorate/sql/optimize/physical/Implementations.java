@@ -162,6 +162,11 @@ public final class Implementations {
                 if (mayNeedOrder || path.isConstrained()) {
                     operators.add(new IndexScan(scan, path));
                 }
+                IndexScan skipping =
+                        uses(PlannerRule.SKIP_SCAN) ? IndexScan.skipping(scan, path) : null;
+                if (skipping != null) {
+                    operators.add(skipping);
+                }
                 byKey |= path.isPoint();
             }
         }

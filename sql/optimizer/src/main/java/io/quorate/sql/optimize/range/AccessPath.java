@@ -15,6 +15,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,9 @@ public final class AccessPath {
     private final boolean reverse;
     private final IndexAccess.Kind kind;
 
+    /// Null unless it is a skip scan; see [IndexAccess.Span#skipTo].
+    private final @Nullable Span skipTo;
+
     /// @param implied the predicate of a partial index
     AccessPath(
             IndexDescriptor index,
@@ -42,6 +46,20 @@ public final class AccessPath {
             List<Expr> rest,
             IndexOrder order,
             boolean reverse) {
+        this(index, spans, search, conditions, implied, rest, order, reverse, null);
+    }
+
+    private AccessPath(
+            IndexDescriptor index,
+            List<Span> spans,
+            @Nullable TermCondition<Expr> search,
+            List<Expr> conditions,
+            List<Expr> implied,
+            List<Expr> rest,
+            IndexOrder order,
+            boolean reverse,
+            @Nullable Span skipTo) {
+        this.skipTo = skipTo;
         this.index = index;
         this.spans = spans;
         this.search = search;
@@ -165,8 +183,48 @@ public final class AccessPath {
         for (Span span : spans) {
             sum += span.columns().isEmpty() ? 1 : estimator.applyAsDouble(span.predicate());
         }
+        if (skipTo != null) {
+            sum *= estimator.applyAsDouble(skipTo.predicate());
+        }
         return Math.min(1, sum)
                 * (implied.isEmpty() ? 1 : estimator.applyAsDouble(Exprs.and(implied)));
+    }
+
+    /// Returns this path as a skip scan, or null if no condition is on a later column of its index.
+    public @Nullable AccessPath skipping() {
+        Span next =
+                kind == IndexAccess.Kind.RANGES && spans.size() == 1 && index.hashBuckets() == 0
+                        ? spans.getFirst().next()
+                        : null;
+        if (next == null) {
+            return null;
+        }
+        List<Expr> all =
+                Stream.concat(conditions.stream(), Exprs.conjuncts(next.predicate()).stream())
+                        .distinct()
+                        .toList();
+        return new AccessPath(index, spans, null, all, implied, rest, order, reverse, next);
+    }
+
+    /// How many ranges a skip scan reads in each group of entries; 0 for any other path.
+    public int seeksPerGroup() {
+        return skipTo == null ? 0 : skipTo.seeks();
+    }
+
+    /// Estimates how many groups of entries a skip scan visits.
+    ///
+    /// @param distinctValues of each column of the index, by its place there
+    public double groups(ToDoubleFunction<Expr> estimator, IntToDoubleFunction distinctValues) {
+        Span span = spans.getFirst();
+        double groups = 1;
+        for (int column = 0; skipTo != null && skipTo.columns().get(column).isEmpty(); column++) {
+            double values =
+                    distinctValues.applyAsDouble(column)
+                            * estimator.applyAsDouble(span.predicate(column));
+            boolean isListed = span.has(column, atom -> atom.comparison().isDiscrete());
+            groups *= Math.max(1, isListed ? Math.min(values, span.valuesOf(column)) : values);
+        }
+        return groups;
     }
 
     /// This path in the direction that yields the order; null if neither does.
@@ -175,7 +233,8 @@ public final class AccessPath {
             return this;
         }
         return kind != IndexAccess.Kind.TERMS && order.satisfies(wanted, !reverse)
-                ? new AccessPath(index, spans, search, conditions, implied, rest, order, !reverse)
+                ? new AccessPath(
+                        index, spans, search, conditions, implied, rest, order, !reverse, skipTo)
                 : null;
     }
 
@@ -189,16 +248,25 @@ public final class AccessPath {
                                 atom.comparison(),
                                 atom.operands().stream().map(compiler).toList(),
                                 atom.conversion());
+        Function<Span, List<List<IndexAccess.Constraint>>> columnsOf =
+                span ->
+                        span.columns().stream()
+                                .map(atoms ->
+                                        atoms.stream()
+                                                .map(atom ->
+                                                        compiled.computeIfAbsent(atom, compile))
+                                                .toList())
+                                .toList();
         List<IndexAccess.Span> planned = new ArrayList<>();
         for (Span span : spans) {
-            List<List<IndexAccess.Constraint>> columns = new ArrayList<>();
-            for (List<Atom> atoms : span.columns()) {
-                columns.add(
-                        atoms.stream()
-                                .map(atom -> compiled.computeIfAbsent(atom, compile))
-                                .toList());
-            }
-            planned.add(new IndexAccess.Span(span.index(), List.copyOf(columns), span.byRowKey()));
+            planned.add(
+                    new IndexAccess.Span(
+                            span.index(),
+                            columnsOf.apply(span),
+                            span.byRowKey(),
+                            skipTo == null
+                                    ? null
+                                    : new IndexAccess.Span(index, columnsOf.apply(skipTo), false)));
         }
         return new IndexAccess(
                 index,

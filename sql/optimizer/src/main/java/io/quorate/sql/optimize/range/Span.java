@@ -4,8 +4,11 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The atoms of a term that an index can seek by: single values for its first columns, then perhaps a range
 /// of the next.
@@ -13,11 +16,25 @@ import java.util.function.Predicate;
 /// @param columns the atoms of each of those columns
 /// @param seeks about how many keys or ranges they make
 /// @param byRowKey whether its only atom names keys of rows, by `ctid`
-record Span(IndexDescriptor index, List<List<Atom>> columns, int seeks, boolean byRowKey) {
+/// @param term that it was made of, with the atoms of later columns
+record Span(
+        IndexDescriptor index, List<List<Atom>> columns, int seeks, boolean byRowKey, Term term) {
     private static final int COMBINATIONS_MAX = 10_000;
 
     static Span of(IndexDescriptor index, Term term) {
-        List<List<Atom>> columns = new ArrayList<>();
+        return from(0, index, term);
+    }
+
+    /// Returns the span that begins at the next column with an atom, or null if there is none. The
+    /// columns before it have no atoms.
+    @Nullable Span next() {
+        OptionalInt first =
+                term.atoms().stream().filter(atom -> !uses(atom)).mapToInt(Atom::column).min();
+        return first.isEmpty() ? null : from(first.getAsInt(), index, term);
+    }
+
+    private static Span from(int firstColumn, IndexDescriptor index, Term term) {
+        List<List<Atom>> columns = new ArrayList<>(Collections.nCopies(firstColumn, List.of()));
         int seeks = 1;
         while (true) {
             List<Atom> atoms = new ArrayList<>();
@@ -40,11 +57,11 @@ record Span(IndexDescriptor index, List<List<Atom>> columns, int seeks, boolean 
             }
             seeks *= values;
         }
-        return new Span(index, columns, seeks, false);
+        return new Span(index, columns, seeks, false, term);
     }
 
     static Span ofRowKeys(IndexDescriptor primary, Atom keys) {
-        return new Span(primary, List.of(List.of(keys)), keys.values(), true);
+        return new Span(primary, List.of(List.of(keys)), keys.values(), true, Term.TRUE);
     }
 
     boolean uses(Atom atom) {
@@ -86,6 +103,23 @@ record Span(IndexDescriptor index, List<List<Atom>> columns, int seeks, boolean 
                                 index.columnIds().size() - 1,
                                 atom -> atom.comparison().isDiscrete());
         return fixesAllColumns ? 1 : index.hashBuckets();
+    }
+
+    /// Returns about how many values the atoms of a discrete column name.
+    int valuesOf(int column) {
+        return columns.get(column).stream()
+                .filter(atom -> atom.comparison().isDiscrete())
+                .mapToInt(Atom::values)
+                .min()
+                .orElseThrow();
+    }
+
+    /// Returns the condition on one column, which is true if the column has no atoms.
+    Expr predicate(int column) {
+        return Exprs.and(
+                column < columns.size()
+                        ? columns.get(column).stream().map(Atom::source).distinct().toList()
+                        : List.of());
     }
 
     Expr predicate() {

@@ -19,6 +19,7 @@ import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.optimize.range.TermEstimate;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.optimize.statistics.AnalyzedColumn;
 import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,40 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
 
     /// Regions reject this many cached rows while the gateway rejects one, so they may read that far beyond a LIMIT.
     private static final double PUSHED_FILTER_GAIN = 8;
+
+    /// A skip scan needs this many entries in the average group. It takes two requests for each.
+    private static final double GROUP_ENTRIES_MIN = 256;
+
+    /// Returns the skip scan for a path, or null if it has none or its groups are small. A
+    /// correlated scan has none, because the runs of a subquery share their requests.
+    public static @Nullable IndexScan skipping(LogicalScan scan, AccessPath path) {
+        AccessPath skipping = path.skipping();
+        return skipping == null
+                        || scan.read().conjuncts().stream()
+                                .anyMatch(
+                                        each -> Exprs.any(each, Expr.Correlated.class::isInstance))
+                        || entries(scan, path, 0) < GROUP_ENTRIES_MIN * groups(scan, skipping)
+                ? null
+                : new IndexScan(scan, skipping);
+    }
+
+    /// Estimates the groups of a skip scan. Without statistics, each row counts as one.
+    private static double groups(LogicalScan scan, AccessPath path) {
+        TableDescriptor table = scan.read().requireTable();
+        return path.groups(
+                Selectivities.ofScan(scan, 0)::of,
+                column -> {
+                    AnalyzedColumn known =
+                            AnalyzedColumn.of(
+                                    scan,
+                                    table,
+                                    table.positionsOf(path.index())[column],
+                                    scan.highestValues());
+                    return known == null
+                            ? scan.getTable().getRowCount()
+                            : known.statistics().distinct();
+                });
+    }
 
     /// What a path costs for one set of operands.
     ///
@@ -50,6 +85,9 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
         if (search == null || path.isUnion()) {
             rows = entries(scan, path, firstSlot) * fraction;
             cost = CostModel.indexScan(table, path, covering, rows, scan.fetchRows());
+        }
+        if (path.seeksPerGroup() > 0) {
+            cost = cost.plus(CostModel.skips(path, Math.max(1, groups(scan, path) * fraction)));
         }
         if (search != null) {
             double tableRows = scan.getTable().getRowCount();
