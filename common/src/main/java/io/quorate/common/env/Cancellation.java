@@ -135,6 +135,13 @@ public final class Cancellation {
         }
     }
 
+    /// Waits for a CPU slot before a long computation that cannot pause. Throws QUERY_CANCELED.
+    public static void takeCpuSlot(Env env) {
+        Turn turn = work().turn;
+        (turn == null ? new Turn(env, false) : turn).next();
+        check();
+    }
+
     /// What the calling thread's work ends with, once that [is wanted][#isWanted].
     public static QuorateException error() {
         return new QuorateException(

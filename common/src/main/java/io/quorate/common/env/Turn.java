@@ -44,12 +44,17 @@ final class Turn {
                 || (isFirst && nanos >= FIRST_BULK_NANOS && Priority.current().isBulk())) {
             // The rest may have been a pause of the process.
             Demotion.charge(Math.min(nanos, NANOS));
-            try (WaitTime.Wait _ = beginWait(Limiter.CPU_SLOTS)) {
-                env.tasks().letOthersRun();
-            }
-            begin();
-            isFirst = false;
+            next();
         }
+    }
+
+    /// Waits for a CPU slot, and begins the next turn.
+    void next() {
+        try (WaitTime.Wait _ = beginWait(Limiter.CPU_SLOTS)) {
+            env.tasks().letOthersRun();
+        }
+        begin();
+        isFirst = false;
     }
 
     /// Pauses maintenance that is ahead of its allowance. A step includes its waits, because other

@@ -111,7 +111,8 @@ public final class Turns {
         }
     }
 
-    /// Ends the turn of the calling virtual thread, and returns when its next one begins.
+    /// Ends the turn of the calling virtual thread, and returns when its next one begins or its work
+    /// is cancelled.
     @SuppressWarnings(
             "ThreadPriorityCheck") // a virtual thread that yields goes to the back of the queue
     void next() {
@@ -120,7 +121,7 @@ public final class Turns {
         boolean isComputing = seatOf(self) >= 0;
         int place = requeue(self);
         if (place > 0) {
-            LockSupport.parkNanos(place * LOOK_NANOS);
+            waitInLine(place);
         } else if (scheduler == null) {
             // Where there is one carrier only, others wait for this very one.
 
@@ -132,10 +133,36 @@ public final class Turns {
             isComputing = true;
         }
         for (place = placeOf(self); place > 0; place = placeOf(self)) {
-            LockSupport.parkNanos(place * LOOK_NANOS);
+            if (Cancellation.isWanted()) {
+                withdraw(self);
+                return;
+            }
+            waitInLine(place);
         }
         if (scheduler != null && isComputing) {
             scheduler.beginLongTask();
+        }
+    }
+
+    /// Parks until the caller gets a seat, is cancelled, or should look for seats that were left.
+    private static void waitInLine(int place) {
+        Cancellation.beginWait();
+        if (!Cancellation.isWanted()) {
+            LockSupport.parkNanos(place * LOOK_NANOS);
+        }
+        Cancellation.endWait();
+    }
+
+    /// Takes a thread out of its line, and passes on a seat that it has just been given.
+    private void withdraw(Thread self) {
+        lock.lock();
+        try {
+            waiting.remove(self);
+            waitingBulk.remove(self);
+            vacate(self);
+            seatWaiting();
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -13,11 +13,14 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
-/// Checks which work is charged as maintenance, under tasks that ask for a pause three times as long as each step.
+/// Checks which work is charged as maintenance, under tasks that ask for a pause three times as long
+/// as each step, and how the waits of a [Turn] are counted.
 final class MaintenanceTest {
     private static final long MILLIS = 1_000_000;
 
     private long nowNanos;
+    private long slotWaitNanos;
+    private int slotWaits;
     private final List<Long> chargedMillis = new ArrayList<>();
     private Runnable inPause = () -> {};
     private final Clock clock = fake(Clock.class, (_, _) -> nowNanos);
@@ -70,6 +73,15 @@ final class MaintenanceTest {
                 .hasMessage("stopped");
     }
 
+    @Test
+    void aSlotThatIsTakenInAdvanceIsAwaitedOnceAndCounted() {
+        slotWaitNanos = 5 * MILLIS;
+        new Cancellation().run(env, () -> Cancellation.takeCpuSlot(env));
+        assertThat(slotWaits).isEqualTo(1);
+        assertThat(metrics.waitTime(Limiter.CPU_SLOTS, clock::nanos).totalNanos())
+                .isEqualTo(slotWaitNanos);
+    }
+
     private long step(long millis) {
         nowNanos += millis * MILLIS;
         Cancellation.check();
@@ -80,6 +92,10 @@ final class MaintenanceTest {
         if (name.equals("chargeMaintenance")) {
             chargedMillis.add((Long) arguments[0] / MILLIS);
             return 3 * (Long) arguments[0];
+        }
+        if (name.equals("letOthersRun")) {
+            slotWaits++;
+            nowNanos += slotWaitNanos;
         }
         if (name.equals("parkNanos")) {
             inPause.run();

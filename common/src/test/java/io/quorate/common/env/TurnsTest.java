@@ -2,6 +2,7 @@ package io.quorate.common.env;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -100,6 +101,30 @@ final class TurnsTest {
         next.join();
         holder.join();
         assertThat(awaited.getCount()).isZero();
+    }
+
+    /// The test's thread spins, because it keeps the seat only while it is runnable.
+    @Test
+    void aCancelEndsTheWaitForASeat() {
+        Turns turns = new Turns(1);
+        Env onlyClock =
+                (Env)
+                        Proxy.newProxyInstance(
+                                Env.class.getClassLoader(),
+                                new Class<?>[] {Env.class},
+                                (_, _, _) -> new MachineClock());
+        Cancellation statement = new Cancellation();
+        Thread waiter = Thread.ofVirtual().unstarted(() -> statement.run(onlyClock, turns::next));
+        turns.next();
+        waiter.start();
+        while (waiter.isAlive() && waiter.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        assertThat(waiter.isAlive()).isTrue();
+        statement.cancel("by the test");
+        while (waiter.isAlive()) {
+            Thread.onSpinWait();
+        }
     }
 
     /// A thread that waits for the disk in native code is runnable, as these spinning ones are.

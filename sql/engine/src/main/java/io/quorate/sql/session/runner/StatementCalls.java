@@ -292,8 +292,7 @@ record StatementCalls(
 
     @Override
     public void takeCpuSlot() {
-        functions.env().tasks().letOthersRun();
-        Cancellation.check();
+        Cancellation.takeCpuSlot(functions.env());
     }
 
     @Override
