@@ -5,6 +5,7 @@ import io.quorate.common.env.Clock;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.scheduler.Scheduler;
 import io.quorate.raftstore.internal.CacheMisses;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,6 +56,7 @@ public final class DiskReads {
     private final LongAdder cacheHits;
     private final LongAdder missMicros;
     private final Clock clock;
+    private final @Nullable Scheduler scheduler;
     private final AtomicInteger handedOver = new AtomicInteger();
     private volatile boolean areSlow;
 
@@ -72,6 +74,7 @@ public final class DiskReads {
     public DiskReads(Env env) {
         pool = new ReaderPool(env);
         clock = env.clock();
+        scheduler = env.tasks().scheduler();
         missMicros = CacheMisses.waitedMicros(env);
         slotCount = env.tasks().processors();
         slots = new AtomicIntegerArray((slotCount + 1) * STRIDE);
@@ -133,6 +136,9 @@ public final class DiskReads {
             List<T> part = items.subList(i * items.size() / parts, (i + 1) * items.size() / parts);
             Runnable reading = () -> read.accept(part);
             pool.submit(() -> batch.run(isMiss ? () -> timeMiss(reading) : reading), isBulk);
+        }
+        if (scheduler != null) {
+            scheduler.noteDiskWait();
         }
         batch.await();
     }

@@ -19,14 +19,17 @@ public final class Scheduler {
 
     private final JdkInternals jdk;
     private final Parallelism parallelism;
+    private final boolean replacesCarriers;
     private final Watchdog watchdog;
     private final MaintenancePacer maintenance;
     private final List<Shard> shards;
     private final List<Shard> peerShards;
     private final Map<String, CpuMeter> eventLoops = new TreeMap<>();
 
-    Scheduler(JdkInternals jdk, Parallelism parallelism, int slotsMax) {
+    /// @param replacesCarriers false for tests of the order of threads, which need a single carrier
+    Scheduler(JdkInternals jdk, Parallelism parallelism, int slotsMax, boolean replacesCarriers) {
         this.jdk = jdk;
+        this.replacesCarriers = replacesCarriers;
         this.parallelism = parallelism;
         watchdog = new Watchdog(new Supervision(), parallelism);
         int processors = parallelism.processors();
@@ -57,7 +60,7 @@ public final class Scheduler {
         JdkInternals jdk = JdkInternals.find();
         return jdk == null
                 ? null
-                : new Scheduler(jdk, Parallelism.ofThisMachine(processors), slotsMax);
+                : new Scheduler(jdk, Parallelism.ofThisMachine(processors), slotsMax, true);
     }
 
     /// The shards that run threads and poll clients.
@@ -120,6 +123,12 @@ public final class Scheduler {
         }
     }
 
+    /// Notes that the calling thread is about to wait for the disk, which makes it
+    /// [disk-bound][Shard] for its next two steps.
+    public void noteDiskWait() {
+        Strand.noteDiskWait();
+    }
+
     /// The shard for a thread that has become ready.
     ///
     /// @param last null for a new thread
@@ -152,6 +161,9 @@ public final class Scheduler {
     private final class Supervision implements Watchdog.Carriers {
         @Override
         public boolean check(long nowNanos, long limitNanos) {
+            if (!replacesCarriers) {
+                return false;
+            }
             boolean isBusy = false;
             for (Shard shard : shards) {
                 isBusy |= shard.check(nowNanos, limitNanos);

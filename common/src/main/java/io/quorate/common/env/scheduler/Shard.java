@@ -30,12 +30,21 @@ import org.slf4j.LoggerFactory;
 /// Only so many carriers run ordinary threads at once. *Urgent* threads and polling are exempt, so that heavy queries
 /// do not delay consensus. Carriers end when idle, and a scheduler needs no closing.
 ///
+/// A thread that has just waited for the disk is *disk-bound*. Its statement takes long anyway, so
+/// other threads overtake it, and the sockets are polled between such steps. Disk-bound threads get
+/// every fourth contended step.
+///
 /// No wake-up is lost: a submitter enqueues and then reads `active`; a carrier decrements `active` and then reads the
 /// queues. Submitting takes no lock, because the JDK calls it with the virtual thread pinned.
 public final class Shard {
     private static final Logger log = LoggerFactory.getLogger(Shard.class);
 
     private static final long ROUND_NANOS = 1_000_000;
+
+    /// A round of disk-bound threads ends after this time, so that a short statement is seen soon.
+    static final long DISK_BOUND_ROUND_NANOS = 100_000;
+
+    private static final int DISK_BOUND_OVERTAKEN_MAX = 3;
     private static final long KEEP_ALIVE_NANOS = 2_000_000_000L;
 
     /// A task that takes this long is probably blocked, maybe on another one, and gives up its slot.
@@ -49,6 +58,7 @@ public final class Shard {
     private final @Nullable CpuMeter pollMeter;
 
     private final Queue<Strand> ordinary = new ConcurrentLinkedQueue<>();
+    private final Queue<Strand> diskBound = new ConcurrentLinkedQueue<>();
     private final Queue<Strand> urgent = new ConcurrentLinkedQueue<>();
     private final AtomicInteger load = new AtomicInteger();
     private final Set<Carrier> carriers = ConcurrentHashMap.newKeySet();
@@ -65,6 +75,9 @@ public final class Shard {
     /// A handler may block in a poll on a lock that a ready thread is to get first, so work that a wake-up of the
     /// poller has not started by the next tick gets a carrier of its own. Owned by the watchdog.
     private boolean wasUncovered;
+
+    /// How many steps have passed the first disk-bound thread. Carriers may lose an update.
+    private int diskBoundOvertaken;
 
     Shard(
             int shardCount,
@@ -91,7 +104,7 @@ public final class Shard {
 
     /// Whether a thread waits for a carrier.
     boolean hasReadyThreads() {
-        return !urgent.isEmpty() || !ordinary.isEmpty();
+        return !urgent.isEmpty() || !ordinary.isEmpty() || !diskBound.isEmpty();
     }
 
     void beginLongTask(Carrier carrier) {
@@ -137,9 +150,9 @@ public final class Shard {
         }
     }
 
-    void submit(Strand strand) {
+    void submit(Strand strand, boolean isDiskBound) {
         load.incrementAndGet();
-        (strand.isUrgent() ? urgent : ordinary).add(strand);
+        (strand.isUrgent() ? urgent : isDiskBound ? diskBound : ordinary).add(strand);
         if (active.get() == 0) {
             wakeOne();
             // The polling carrier may be blocked in a handler.
@@ -198,6 +211,11 @@ public final class Shard {
     }
 
     private boolean hasWork() {
+        return hasPromptWork() || (!diskBound.isEmpty() && slots.get() < slotsMax);
+    }
+
+    /// Returns whether a thread can run that is not disk-bound.
+    private boolean hasPromptWork() {
         return !urgent.isEmpty() || (!ordinary.isEmpty() && slots.get() < slotsMax);
     }
 
@@ -224,6 +242,7 @@ public final class Shard {
         long began = System.nanoTime();
         self.stepNanos = began;
         watchdog.watch();
+        runDiskBound(self, began);
         do {
             runOrdinary(self, began);
             long urgentBegan = self.stepNanos;
@@ -232,8 +251,8 @@ public final class Shard {
                     break;
                 }
             }
-        } while (hasWork() && self.stepNanos - began < ROUND_NANOS);
-        if (hasWork() && active.get() < Math.ceilDiv(parallelism.processors(), shardCount)) {
+        } while (hasPromptWork() && self.stepNanos - began < ROUND_NANOS);
+        if (hasPromptWork() && active.get() < Math.ceilDiv(parallelism.processors(), shardCount)) {
             wakeOne();
         }
     }
@@ -243,16 +262,58 @@ public final class Shard {
             return;
         }
         try {
-            for (Strand task = ordinary.poll(); task != null; task = ordinary.poll()) {
-                if (active.get() < Math.ceilDiv(parallelism.width(), shardCount) && hasWork()) {
-                    wakeOne();
-                }
+            for (Strand task = nextOrdinary(); task != null; task = nextOrdinary()) {
+                shareWork();
                 if (runTask(self, task) - roundBeganNanos >= ROUND_NANOS) {
                     return;
                 }
             }
         } finally {
             releaseSlot(self);
+        }
+    }
+
+    /// Takes the next ordinary thread, or a disk-bound one that has been overtaken often enough.
+    private @Nullable Strand nextOrdinary() {
+        if (diskBound.isEmpty() || ordinary.isEmpty()) {
+            return ordinary.poll();
+        }
+        if (diskBoundOvertaken >= DISK_BOUND_OVERTAKEN_MAX) {
+            return nextDiskBound();
+        }
+        diskBoundOvertaken++;
+        return ordinary.poll();
+    }
+
+    private @Nullable Strand nextDiskBound() {
+        diskBoundOvertaken = 0;
+        return diskBound.poll();
+    }
+
+    /// Runs disk-bound threads for a short time, as long as no ordinary thread is ready.
+    private void runDiskBound(Carrier self, long roundBeganNanos) {
+        if (diskBound.isEmpty() || !takeSlot(self)) {
+            return;
+        }
+        try {
+            while (ordinary.isEmpty()
+                    && self.stepNanos - roundBeganNanos < DISK_BOUND_ROUND_NANOS) {
+                Strand task = nextDiskBound();
+                if (task == null) {
+                    return;
+                }
+                shareWork();
+                runTask(self, task);
+            }
+        } finally {
+            releaseSlot(self);
+        }
+    }
+
+    /// Wakes another carrier if threads wait and the machine has an idle processor.
+    private void shareWork() {
+        if (active.get() < Math.ceilDiv(parallelism.width(), shardCount) && hasWork()) {
+            wakeOne();
         }
     }
 

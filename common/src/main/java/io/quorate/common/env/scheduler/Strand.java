@@ -12,6 +12,10 @@ final class Strand implements Executor {
     /// The class of a thread that no [Scheduler] runs.
     private static final ScopedValue<WorkClass> UNSCHEDULED = ScopedValue.newInstance();
 
+    /// After a wait for the disk, a session ends its statement in one step, and begins the next
+    /// statement in another. That statement is likely to wait for the disk too.
+    private static final int DISK_BOUND_STEPS = 2;
+
     private final Scheduler scheduler;
     private final boolean isLoop;
     private final @Nullable CpuMeter meter;
@@ -22,6 +26,7 @@ final class Strand implements Executor {
     // The JDK orders the submissions of a thread.
     private @Nullable Runnable continuation;
     private @Nullable Shard shard;
+    private int diskBoundSteps;
 
     Strand(Scheduler scheduler, boolean isLoop, @Nullable CpuMeter meter) {
         this.scheduler = scheduler;
@@ -48,6 +53,12 @@ final class Strand implements Executor {
         }
     }
 
+    static void noteDiskWait() {
+        if (CURRENT.isBound()) {
+            CURRENT.get().diskBoundSteps = DISK_BOUND_STEPS;
+        }
+    }
+
     /// Runs the thread's body, on that thread.
     void run(Runnable body) {
         work = WorkClass.ORDINARY;
@@ -69,7 +80,11 @@ final class Strand implements Executor {
         }
         Shard next = scheduler.place(shard, !isLoop);
         shard = next;
-        next.submit(this);
+        boolean isDiskBound = diskBoundSteps > 0;
+        if (isDiskBound) {
+            diskBoundSteps--;
+        }
+        next.submit(this, isDiskBound);
     }
 
     /// Runs the thread on the calling carrier until it parks, yields or ends.

@@ -20,6 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +33,7 @@ class SchedulerTest {
     private final JdkInternals jdk = Objects.requireNonNull(JdkInternals.find());
 
     private Scheduler scheduler(int processors, int slots) {
-        return new Scheduler(jdk, new Parallelism(processors, () -> -1, 0), slots);
+        return new Scheduler(jdk, new Parallelism(processors, () -> -1, 0), slots, true);
     }
 
     /// Blocks without a time limit.
@@ -129,6 +130,10 @@ class SchedulerTest {
                                     scheduler.beginLongTask();
                                     next.release();
                                 }
+                                case 2 -> {
+                                    scheduler.noteDiskWait();
+                                    next.release();
+                                }
                                 default -> next.release();
                             }
                         }
@@ -194,6 +199,115 @@ class SchedulerTest {
         scheduler.start("ordinary", () -> hasRun.set(true));
         Priority.SYSTEM.call(() -> scheduler.start("system", () -> {})).join();
         assertThat(hasRun).isFalse();
+    }
+
+    /// Records the order of steps on a single carrier, beside sessions that wait for the disk. Each
+    /// step of a session is a `D`, and fills a round of disk-bound threads.
+    private final class Steps {
+        private final Scheduler scheduler =
+                new Scheduler(jdk, new Parallelism(1, () -> -1, 0), 1, false);
+        private final TaskPoller poller = pollerOf(scheduler);
+        private final StringBuilder order = new StringBuilder();
+        private final List<Thread> sessions = new ArrayList<>();
+        private CountDownLatch awaited = new CountDownLatch(0);
+        private Runnable inFirstStep = () -> {};
+
+        /// Runs a script on the carrier, once the sessions wait for the disk.
+        String of(int sessionCount, int stepsEach, Runnable script) throws InterruptedException {
+            Runnable session =
+                    () -> {
+                        scheduler.noteDiskWait();
+                        awaited.countDown();
+                        for (int i = 0; i < stepsEach; i++) {
+                            LockSupport.park();
+                            long began = System.nanoTime();
+                            while (System.nanoTime() - began < Shard.DISK_BOUND_ROUND_NANOS) {
+                                Thread.onSpinWait();
+                            }
+                            record('D');
+                        }
+                    };
+            scheduler
+                    .start(
+                            "script",
+                            () -> {
+                                for (int i = 0; i < sessionCount; i++) {
+                                    sessions.add(scheduler.start("session", session));
+                                }
+                                await(sessionCount);
+                                script.run();
+                            })
+                    .join();
+            scheduler.shards().getFirst().releasePoller();
+            return order.toString();
+        }
+
+        void wakeSessions() {
+            sessions.forEach(LockSupport::unpark);
+        }
+
+        /// Starts threads whose only step is an `s`.
+        void startShort(int count) {
+            for (int i = 0; i < count; i++) {
+                scheduler.start("short", () -> record('s'));
+            }
+        }
+
+        /// Parks the script until this many further steps have run.
+        void await(int stepCount) {
+            awaited = new CountDownLatch(stepCount);
+            try {
+                awaited.await();
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        private void record(char step) {
+            if (order.isEmpty()) {
+                inFirstStep.run();
+            }
+            order.append(step);
+            awaited.countDown();
+        }
+    }
+
+    @Test
+    void shortThreadsOvertakeDiskBoundOnesExceptInEveryFourthStep() throws InterruptedException {
+        Steps steps = new Steps();
+        Runnable script =
+                () -> {
+                    steps.wakeSessions();
+                    steps.startShort(8);
+                    steps.await(13);
+                };
+        assertThat(steps.of(5, 1, script)).isEqualTo("sssDsssDssDDD");
+    }
+
+    @Test
+    void aMessageIsSeenBetweenTheStepsOfDiskBoundThreads() throws InterruptedException {
+        Steps steps = new Steps();
+        Runnable script =
+                () -> {
+                    steps.inFirstStep = () -> steps.poller.execute(() -> steps.startShort(1));
+                    steps.wakeSessions();
+                    steps.await(17);
+                };
+        assertThat(steps.of(16, 1, script)).isEqualTo("Ds" + "D".repeat(15));
+    }
+
+    @Test
+    void aSessionThatNoLongerReadsTheDiskIsOvertakenOnlyOnceMore() throws InterruptedException {
+        Steps steps = new Steps();
+        Runnable script =
+                () -> {
+                    for (int i = 0; i < 3; i++) {
+                        steps.wakeSessions();
+                        steps.startShort(1);
+                        steps.await(2);
+                    }
+                };
+        assertThat(steps.of(1, 3, script)).isEqualTo("sD" + "sD" + "Ds");
     }
 
     @Test
