@@ -46,6 +46,7 @@ import io.quorate.region.route.RegionServices;
 import io.quorate.region.route.RegionSurvey;
 import io.quorate.region.route.RequestSteps;
 import io.quorate.region.route.RouteCache;
+import io.quorate.region.route.ScanReplicas;
 import io.quorate.region.split.PreSplitter;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
@@ -75,9 +76,6 @@ public final class RegionRouter implements RegionClient {
     /// A declined read waits for a permit this long before it checks that it is still wanted.
     private static final long PERMIT_WAIT_NANOS = 10_000_000_000L;
 
-    /// A follower that needs longer to catch up leaves the read to the leader.
-    private static final long FOLLOWER_NANOS = 500_000_000L;
-
     private static final long FIND_NANOS = 10_000_000_000L;
 
     /// A leader whose disk is full has found another one by then, if there is any with room.
@@ -95,22 +93,25 @@ public final class RegionRouter implements RegionClient {
     private final RouteCache cache = new RouteCache();
     private final LargeReplies largeReplies;
     private final RegionFinder finder;
+    private final ScanReplicas scanReplicas;
     private final Supplier<List<NodeId>> nodes;
     private final @Nullable PreSplitter preSplitter;
 
     /// @param local the regions of this node; null where it has none
     /// @param nodes all nodes that may hold regions, this one too
     public RegionRouter(Env env, @Nullable LocalRegions local, Supplier<List<NodeId>> nodes) {
-        this(env, local, nodes, null, KeyGroups.NONE);
+        this(env, local, nodes, null, KeyGroups.NONE, Set::of);
     }
 
     /// @param management null for a router that neither uses the directory nor splits
+    /// @param nearby the nodes that may serve large scans
     RegionRouter(
             Env env,
             @Nullable LocalRegions local,
             Supplier<List<NodeId>> nodes,
             @Nullable RegionManagement management,
-            KeyGroups groups) {
+            KeyGroups groups,
+            Supplier<Set<NodeId>> nearby) {
         this.env = env;
         this.local = local;
         largeReplies = new LargeReplies(env);
@@ -122,6 +123,7 @@ public final class RegionRouter implements RegionClient {
                         nodes,
                         management == null ? () -> null : management.directoryHost(),
                         cache);
+        scanReplicas = new ScanReplicas(env, local, finder, nearby);
         preSplitter =
                 management == null
                         ? null
@@ -259,10 +261,25 @@ public final class RegionRouter implements RegionClient {
         Trace trace = Trace.current();
         long mark = trace.begin(env);
         try {
-            return regions.readHere(key, request, Math.min(timeoutNanos, FOLLOWER_NANOS));
+            return regions.readHere(key, request, timeoutNanos);
         } finally {
             trace.end(env, mark, Step.READ, "local replica");
         }
+    }
+
+    @Override
+    public SendResult readSpread(
+            ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+        // With an outdated route, the leader would read and cache a follower's rows.
+        RegionLocation route = finder.findLatestHere(key);
+        RegionReply.Answer answer =
+                route == null ? null : scanReplicas.readOnFollower(route, request);
+        return answer == null ? send(key, timeoutNanos, request) : new SendResult.Answered(answer);
+    }
+
+    @Override
+    public @Nullable NodeId scanReplicaOf(RegionLocation location) {
+        return scanReplicas.choose(location);
     }
 
     @Override

@@ -72,6 +72,7 @@ import io.quorate.region.route.DirectoryReporter;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionDirectory;
 import io.quorate.region.route.RegionServices;
+import io.quorate.region.route.ScanReplicas;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.TimestampOracle;
 import java.time.Duration;
@@ -259,7 +260,16 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
         repeat("region-report", REPORT_NANOS, reporter::report);
 
         KeyGroups current = key -> keyGroups.startOf(key);
-        RegionRouter router = new RegionRouter(env, this, management.nodes(), management, current);
+        RegionRouter router =
+                new RegionRouter(
+                        env,
+                        this,
+                        management.nodes(),
+                        management,
+                        current,
+                        () ->
+                                groups.healthModel()
+                                        .healthyWithin(ScanReplicas.ROUND_TRIP_MICROS_MAX));
         components.start(() -> strays.start(router), strays::stop);
         repeat(
                 "region-admission",

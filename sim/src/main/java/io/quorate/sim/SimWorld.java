@@ -87,6 +87,13 @@ public final class SimWorld implements AutoCloseable {
         }
     }
 
+    /// With every third seed, makes the nodes spread even small scans over the replicas.
+    public void varyScans() {
+        if (seed % 3 == 0) {
+            decline(Shortcut.LEADER_SCAN);
+        }
+    }
+
     /// Makes the nodes always decline a shortcut.
     public void decline(Shortcut shortcut) {
         declined.add(shortcut);

@@ -43,5 +43,8 @@ public enum Shortcut {
     WHOLE_COMMIT,
     /// The locks of an appended whole commit count as pending versions, and the next one queues behind
     /// them.
-    QUEUED_PREWRITE
+    QUEUED_PREWRITE,
+    /// A small pushed-down scan goes to the leader. Where this is declined, it takes the path of a
+    /// large one, to its region's scan replica.
+    LEADER_SCAN
 }

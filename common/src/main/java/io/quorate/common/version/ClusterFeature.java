@@ -29,6 +29,7 @@ public enum ClusterFeature {
     WHOLE_COMMITS(8, "an async commit that its leader decides"),
     QUEUED_PREWRITES(8, "a lock that is queued behind another one"),
     UNREAD_VALUES(8, "a pushdown that returns references to long values"),
+    FOLLOWER_SCANS(8, "a read that another node sends to a follower"),
     ;
 
     private final int since;

@@ -90,6 +90,12 @@ public final class HealthMonitor implements HealthModel {
     }
 
     @Override
+    public Set<NodeId> healthyWithin(long roundTripMicros) {
+        Heartbeats joined = heartbeats;
+        return joined == null ? Set.of() : joined.healthyWithin(roundTripMicros);
+    }
+
+    @Override
     public void haltAfterStall(Duration timeout) {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException(

@@ -9,6 +9,7 @@ import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.health.HeartbeatWire.Answer;
 import io.quorate.raftstore.health.HeartbeatWire.Heartbeat;
@@ -99,6 +100,16 @@ public final class Heartbeats {
 
     public Roster roster() {
         return peers.roster(directory.map(), stats.get(), monitor.verdict());
+    }
+
+    /// As [HealthModel#healthyWithin].
+    Set<NodeId> healthyWithin(long roundTripMicros) {
+        Set<NodeId> nodes = peers.healthyWithin(roundTripMicros);
+        if (monitor.verdict().handicap() == null && !stats.get().isStopping()) {
+            nodes.add(env.node());
+        }
+        nodes.retainAll(directory.map().nodesIn(NodeRecord.State.ACTIVE));
+        return nodes;
     }
 
     ClusterHealth view() {

@@ -73,6 +73,12 @@ final class Peer {
         return isKnown && misses() < MISSES_MAX;
     }
 
+    /// Whether it has ever answered within this time. Unlike the usual round trip, the shortest does
+    /// not grow with the load.
+    boolean isWithin(long micros) {
+        return shortestMicros <= micros;
+    }
+
     boolean isSteady() {
         return roundsSinceMiss >= STEADY_ROUNDS;
     }

@@ -109,6 +109,16 @@ final class Peers {
                         || verdictOf(peer).handicap() == Fault.STALLED_DISK);
     }
 
+    /// Returns the peers within a round trip of this length that answer, have no handicap and are
+    /// not stopping.
+    Set<NodeId> healthyWithin(long roundTripMicros) {
+        return select(peer ->
+                peer.isWithin(roundTripMicros)
+                        && peer.misses() < UNRESPONSIVE_MISSES
+                        && verdictOf(peer).handicap() == null
+                        && !peer.stats.isStopping());
+    }
+
     synchronized SortedMap<NodeId, Contact> contacts() {
         SortedMap<NodeId, Contact> contacts = new TreeMap<>();
         peers.forEach((node, peer) -> {

@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Connects the layers above a store to its heartbeats and measurements. [ClusterHealth] has the figures.
 public interface HealthModel {
+    /// Returns the members that can take extra work from this node, which may be among them: their
+    /// shortest round trip is at most this long, they answer, have no handicap, and are neither
+    /// stopping nor being decommissioned. Never blocks.
+    Set<NodeId> healthyWithin(long roundTripMicros);
+
     /// Sets for how long the log's disk may hang before the node halts, if a majority can take over; zero for no limit.
     void haltAfterStall(Duration timeout);
 

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///     the answer is [KeyError.PessimisticLockNotFound]
 /// @param leaderDecides a store that gets all prewrites of this async commit in one call may decide
 ///     it. The sender then rolls back only if a key is missing
+/// @param allowsFollower a replica that does not lead may answer this read, once it has all that the
+///     leader would read
 public record RegionCall(
         RegionRequest request,
         boolean readsNewest,
@@ -39,7 +41,8 @@ public record RegionCall(
         @Added(5) boolean declinesLargeReply,
         @Added(6) boolean acceptsPending,
         @Added(7) @Nullable List<Dependency> dependencies,
-        @Added(8) boolean leaderDecides) {
+        @Added(8) boolean leaderDecides,
+        @Added(9) boolean allowsFollower) {
     /// Within the timeout of any call and a lock's time to live, so neither has to allow for it.
     public static final long RENEWED_WAIT_MILLIS_MAX = 200;
 
@@ -55,12 +58,19 @@ public record RegionCall(
                 false,
                 false,
                 null,
+                false,
                 false);
     }
 
     public static RegionCall receipt(RegionRequest.Get get) {
         return new RegionCall(
-                get, false, false, true, false, false, null, false, false, null, false);
+                get, false, false, true, false, false, null, false, false, null, false, false);
+    }
+
+    /// A read that any replica may answer. It has no permit for a large reply.
+    public static RegionCall onAnyReplica(RegionRequest read) {
+        return new RegionCall(
+                read, false, false, false, false, false, null, true, false, null, false, true);
     }
 
     public static RegionCall lock(
@@ -79,6 +89,7 @@ public record RegionCall(
                 false,
                 acceptsPending,
                 null,
+                false,
                 false);
     }
 
@@ -106,6 +117,7 @@ public record RegionCall(
                 false,
                 false,
                 dependencies.isEmpty() ? null : dependencies,
+                false,
                 false);
     }
 
@@ -131,7 +143,8 @@ public record RegionCall(
                 declinesLargeReply,
                 acceptsPending,
                 dependencies,
-                leaderDecides);
+                leaderDecides,
+                allowsFollower);
     }
 
     public RegionCall decliningLargeReply() {
@@ -146,7 +159,8 @@ public record RegionCall(
                 true,
                 acceptsPending,
                 dependencies,
-                leaderDecides);
+                leaderDecides,
+                allowsFollower);
     }
 
     public RegionCall decidedByLeader() {
@@ -161,7 +175,8 @@ public record RegionCall(
                 declinesLargeReply,
                 acceptsPending,
                 dependencies,
-                true);
+                true,
+                allowsFollower);
     }
 
     public static Prewrite withForUpdate(Prewrite request, Timestamp forUpdate) {

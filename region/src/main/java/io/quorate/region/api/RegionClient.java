@@ -2,6 +2,7 @@ package io.quorate.region.api;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.function.Function;
@@ -53,6 +54,15 @@ public interface RegionClient {
     /// one. That first catches up with its leader, unless the read is not after a [#staleSnapshot].
     SendResult readNearby(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request);
+
+    /// As [#send] for a part of a large scan, with the same answer, but from the region's
+    /// [scan replica][#scanReplicaOf]. The leader answers if that replica cannot.
+    SendResult readSpread(
+            ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request);
+
+    /// Returns the node that serves a region's large scans. Null if that is the leader, and the leader
+    /// is unknown.
+    @Nullable NodeId scanReplicaOf(RegionLocation location);
 
     /// The newest one; null if there is none yet.
     @Nullable StaleSnapshot staleSnapshot();

@@ -4,7 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What an upper layer can have done with rows at the leader of their region, so that the rows need not
+/// What an upper layer can have done with rows at a replica of their region, so that the rows need not
 /// travel. The region layer knows neither its programs nor what comes of them.
 ///
 /// A program must give the same for the same rows wherever it runs, and it must end: errors are part of

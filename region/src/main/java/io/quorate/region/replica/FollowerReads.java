@@ -3,6 +3,7 @@ package io.quorate.region.replica;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Slack;
 import io.quorate.common.internal.Deadline;
 import io.quorate.raftstore.api.RaftGroup;
@@ -21,12 +22,28 @@ import org.jspecify.annotations.Nullable;
 /// At or before the [ClosedTimestamp] it reads at once. Otherwise it asks the leader for a read index, waits until that
 /// is applied, and reads then. Raft's read index alone is not enough: the leader must also know the read's timestamp,
 /// or it could commit below it in one phase.
+///
+/// The invariant: once it has caught up, the replica has each version of the keys that is or will be
+/// committed up to the read's timestamp, or its lock.
+///
+/// | What the follower could miss | Why it does not |
+/// |---|---|
+/// | A later one-phase commit, async commit or loaded page | The leader has raised its newest read, and they commit above that |
+/// | Such a commit in the log's tail | The leader waits until it is applied, and only then takes the index |
+/// | A later two-phase commit | Its lock is applied, or its timestamp is drawn after the read's |
+/// | A decision in the leader's memory | The lock is stored, so the read reports it |
+/// | A row lock in the leader's memory | It changes nothing, and no read waits for it |
+/// | Keys that a split or merge has moved | The leader checks the request's epoch, and the follower checks it after its snapshot |
+/// | Collected versions | The follower refuses a read below what it has collected itself |
 record FollowerReads(
         Env env,
         RaftGroup group,
         RegionMachine machine,
         ClosedTimestamp closed,
         ReadPipeline reads) {
+    /// A follower that needs longer to catch up leaves the read to the leader.
+    static final long CATCH_UP_NANOS = 500_000_000L;
+
     /// Null where the leader has to answer.
     @Nullable RegionReply read(RegionRequest request, Deadline deadline) {
         RegionHeader header = request.header();
@@ -71,9 +88,12 @@ record FollowerReads(
         }
         ReadIndexRequest request = new ReadIndexRequest(read, header, range);
         long timeoutNanos = Slack.unstretchFor(env, leader, deadline.leftNanos());
-        if (!(env.network().call(leader, RegionServices.READ_INDEX, request, timeoutNanos)
-                        instanceof CallResult.Answered<Long>(Long index))
-                || index == 0) {
+        // A bulk call would wait behind the leader's own scans.
+        CallResult<Long> result =
+                Priority.FOREGROUND.call(() ->
+                        env.network()
+                                .call(leader, RegionServices.READ_INDEX, request, timeoutNanos));
+        if (!(result instanceof CallResult.Answered<Long>(Long index)) || index == 0) {
             return false;
         }
         if (machine.appliedIndex() < index) {

@@ -324,12 +324,19 @@ public final class RegionReplica {
             return new RegionError.ServerBusy("the region is being opened or closed");
         }
         boolean isCounted = isLeading();
+        boolean isFollowerRead = call.allowsFollower() && !isCounted;
         boolean mayWait = LockWaiting.mayWait(call.request());
         if (isCounted && !mayWait) {
             count(call.request());
         }
         try {
-            RegionReply reply = answer(open, call, part, timeoutNanos);
+            RegionReply reply =
+                    isFollowerRead
+                            ? readHere(call.request(), timeoutNanos)
+                            : answer(open, call, part, timeoutNanos);
+            if (reply == null) {
+                return open.routing.notLeading();
+            }
             if (call.declinesLargeReply() && LargeReplies.isLarge(reply)) {
                 return LargeReplies.DECLINED;
             }
@@ -465,7 +472,10 @@ public final class RegionReplica {
         Env env = context.env();
         RegionReply reply =
                 new FollowerReads(env, open.group, machine, closed, open.reads.onFollower())
-                        .read(request, Deadline.in(env, timeoutNanos));
+                        .read(
+                                request,
+                                Deadline.in(
+                                        env, Math.min(timeoutNanos, FollowerReads.CATCH_UP_NANOS)));
         if (reply instanceof RegionReply.Answer) {
             context.metrics().followerReads().increment();
         }

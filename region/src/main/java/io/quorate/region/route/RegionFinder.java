@@ -67,9 +67,8 @@ public final class RegionFinder {
     /// As [#find], from the cache and this node's store. Other nodes are asked in the background, for one key at a time.
     public @Nullable RegionLocation findWithoutWaiting(ByteSlice key) {
         RegionLocation known = cache.find(key);
-        if (known == null && local != null) {
-            local.locate(new KeyRange(key, key.successor())).forEach(cache::learnIfNewer);
-            known = cache.find(key);
+        if (known == null) {
+            known = findLatestHere(key);
         }
         if (known == null && isPrefetching.compareAndSet(false, true)) {
             env.tasks()
@@ -84,6 +83,14 @@ public final class RegionFinder {
                             });
         }
         return known;
+    }
+
+    /// Returns the newer of the cached route and that of this node's replica. Asks no other node.
+    public @Nullable RegionLocation findLatestHere(ByteSlice key) {
+        if (local != null) {
+            local.locate(new KeyRange(key, key.successor())).forEach(cache::learnIfNewer);
+        }
+        return cache.find(key);
     }
 
     /// Looks for a newer route than one whose replicas may have moved. In the background: mostly the region only

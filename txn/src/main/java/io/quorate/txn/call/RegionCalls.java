@@ -131,6 +131,11 @@ public final class RegionCalls {
         return client.readNearby(key, TIMEOUT_NANOS, request);
     }
 
+    /// See [RegionClient#readSpread].
+    public SendResult readSpread(ByteSlice key, Function<RegionHeader, RegionRequest> request) {
+        return client.readSpread(key, TIMEOUT_NANOS, request);
+    }
+
     /// See [RegionClient#staleSnapshot].
     public @Nullable StaleSnapshot staleSnapshot() {
         return client.staleSnapshot();

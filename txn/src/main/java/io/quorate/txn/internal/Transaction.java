@@ -207,7 +207,12 @@ public interface Transaction {
     ///
     /// @param isBrief whether it gives no more for many rows than for few: then each region is asked for
     ///     one result where there are several
-    record Program(ByteSlice code, boolean isBrief) {
+    /// @param isLarge whether it is expected to read enough rows to be spread over the replicas
+    record Program(ByteSlice code, boolean isBrief, boolean isLarge) {
+        public Program(ByteSlice code, boolean isBrief) {
+            this(code, isBrief, false);
+        }
+
         public static Program of(ByteSlice code) {
             return new Program(code, false);
         }

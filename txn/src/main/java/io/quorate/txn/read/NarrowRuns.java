@@ -33,7 +33,7 @@ final class NarrowRuns {
                             && memory.tryReserveTransient(ProgramBatches.REQUEST_BYTES);
             int keys = isReserved ? nextKeys : Math.min(nextKeys, UNRESERVED_KEYS_MAX);
             try {
-                SnapshotReader.Run run = reader.run(range, program, keys);
+                SnapshotReader.Run run = reader.run(range, program, keys, false);
                 int bytes = Math.max(1, run.result().length());
                 nextKeys =
                         Math.clamp(

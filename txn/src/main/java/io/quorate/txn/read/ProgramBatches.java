@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The first two batches are small and fetched by the caller itself: mostly there is no more, or no more is
 /// wanted. The rest is cut into parts, of which some are worked on at once, each by a thread that runs
-/// ahead of the reader as far as [ScanWidth] allows.
+/// ahead of the reader as far as [ScanWidth] allows. Only those threads read at the
+/// scan replicas, so a scan that ends early involves no follower.
 ///
 /// Each request reserves [its memory][PageMemory] first. While there is no room, no part runs ahead,
 /// and the caller fetches narrow batches itself.
@@ -162,7 +163,7 @@ public final class ProgramBatches implements ProgramCursor {
 
     @Override
     public void continueWith(ByteSlice code) {
-        program = new Program(code, program.isBrief());
+        program = new Program(code, program.isBrief(), program.isLarge());
     }
 
     /// Makes a part of what lies in each region. False where all lies in one.
@@ -208,7 +209,7 @@ public final class ProgramBatches implements ProgramCursor {
     /// Runs a request on the caller's thread, and replaces its reservation by the size of its result.
     private SnapshotReader.Run runReserved(KeyRange range, int keysMax) {
         try {
-            return counted(reader.run(range, program.code(), keysMax));
+            return counted(reader.run(range, program.code(), keysMax, false));
         } finally {
             memory.release(REQUEST_BYTES);
         }
@@ -314,7 +315,8 @@ public final class ProgramBatches implements ProgramCursor {
         try {
             while (range != null) {
                 long beganNanos = env.clock().nanos();
-                SnapshotReader.Run run = reader.run(range, program.code(), keysMax);
+                SnapshotReader.Run run =
+                        reader.run(range, program.code(), keysMax, program.isLarge());
                 Demotion.charge(env.clock().nanos() - beganNanos);
                 range = finished(part, range, run);
             }

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Demotion;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Slack;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
@@ -438,6 +439,7 @@ public final class SnapshotReader {
                                             read,
                                             metLocks.passedOver()),
                             false,
+                            false,
                             waiting);
             if (page == null) {
                 continue;
@@ -498,6 +500,7 @@ public final class SnapshotReader {
                                             metLocks.passedOver(),
                                             metLocks.committed()),
                             !reverse,
+                            false,
                             waiting);
             if (rows != null) {
                 countRows(rows.rows());
@@ -563,7 +566,9 @@ public final class SnapshotReader {
     }
 
     /// Has a program run over the rows at the front of a range, up to `keysMax` keys.
-    public Run run(KeyRange range, ByteSlice program, int keysMax) {
+    ///
+    /// @param isLarge whether this is part of a large scan, which the regions' scan replicas serve
+    public Run run(KeyRange range, ByteSlice program, int keysMax, boolean isLarge) {
         Check.that(keysMax > 0, "a run looks at one key at least");
         Waiting waiting = new Waiting();
         while (true) {
@@ -583,6 +588,7 @@ public final class SnapshotReader {
                                             program,
                                             metLocks.committed()),
                             true,
+                            isLarge || !calls.env().allows(Shortcut.LEADER_SCAN),
                             waiting);
             if (made != null) {
                 KeyRange rest = rest(range, part, made.resumeAt(), false);
@@ -639,6 +645,7 @@ public final class SnapshotReader {
             Answer answer =
                     ask(
                             open.getFirst(),
+                            false,
                             header ->
                                     new RegionRequest.Get(
                                             header,
@@ -701,15 +708,17 @@ public final class SnapshotReader {
     /// Null where it has to be asked again: borders moved, or a lock was in the way, of which more is known now.
     ///
     /// @param readsThrough whether the question tells which transactions are committed
+    /// @param isSpread whether it goes to the region's scan replica instead of the leader
     private <A extends Answer> @Nullable A tryOnce(
             Class<A> kind,
             ByteSlice key,
             Question question,
             boolean readsThrough,
+            boolean isSpread,
             Waiting waiting) {
         Timestamp read = snapshot.get();
         MetLocks metLocks = learned;
-        Answer answer = ask(key, header -> question.at(header, read, metLocks));
+        Answer answer = ask(key, isSpread, header -> question.at(header, read, metLocks));
         if (answer == null) {
             waiting.pause();
             return null;
@@ -723,13 +732,16 @@ public final class SnapshotReader {
     }
 
     /// Null where borders moved. A lost answer means nothing for a read: it is asked again.
-    private @Nullable Answer ask(ByteSlice key, Function<RegionHeader, RegionRequest> request) {
+    private @Nullable Answer ask(
+            ByteSlice key, boolean isSpread, Function<RegionHeader, RegionRequest> request) {
         Backoff backoff = new Backoff(calls.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
         for (int tries = 1; true; tries++) {
             SendResult sent =
                     nearby.getAsBoolean()
                             ? calls.readNearby(key, request)
-                            : calls.send(key, RegionCalls.TIMEOUT_NANOS, request);
+                            : isSpread
+                                    ? calls.readSpread(key, request)
+                                    : calls.send(key, RegionCalls.TIMEOUT_NANOS, request);
             switch (sent) {
                 case SendResult.Answered(Answer answer) -> {
                     return answer;

@@ -2,6 +2,7 @@ package io.quorate.txn.model;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Parallel;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
@@ -60,6 +61,17 @@ public abstract class PlainRegionClient implements RegionClient {
     public SendResult readNearby(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
         return send(key, timeoutNanos, request);
+    }
+
+    @Override
+    public SendResult readSpread(
+            ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+        return send(key, timeoutNanos, request);
+    }
+
+    @Override
+    public @Nullable NodeId scanReplicaOf(RegionLocation location) {
+        return location.leader();
     }
 
     @Override

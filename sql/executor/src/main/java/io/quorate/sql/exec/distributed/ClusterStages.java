@@ -6,6 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.trace.Step;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
@@ -259,7 +260,8 @@ public final class ClusterStages implements Stages {
         if (table == null) {
             return Collections.nCopies(stage.isAlone() ? 1 : tasks, Share.NOTHING);
         }
-        return TableShares.of(table, regions.locationsOf(table), reader);
+        boolean isSpread = stage.isLarge() && ClusterFeature.FOLLOWER_SCANS.isActive(env);
+        return TableShares.of(table, regions, isSpread, reader);
     }
 
     /// All rows; null where they have to be made at the gateway.

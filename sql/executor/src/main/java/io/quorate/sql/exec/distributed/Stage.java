@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param origin the step of the whole plan whose rows it gives, or some of them; null where these are not yet whole groups
 /// @param table the rows that are read; null where there are inputs
 /// @param tableRows how many of them are estimated to pass the scan's filter
+/// @param isLarge whether the table's scan is spread over the replicas
 /// @param keys over the rows of the plan: rows with equal ones are in the same part of the output
 /// @param keyTypes by which the keys are compared
 /// @param isAlone whether one task has to see all rows
@@ -29,6 +30,7 @@ record Stage(
         List<Source> inputs,
         @Nullable KeyRange table,
         double tableRows,
+        boolean isLarge,
         List<Scalar> keys,
         List<SqlType> keyTypes,
         boolean isAlone,

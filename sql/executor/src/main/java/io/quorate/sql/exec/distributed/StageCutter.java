@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.runtime.Stages;
+import io.quorate.sql.exec.scan.Gathering;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.RowOrigin;
@@ -50,15 +51,21 @@ final class StageCutter {
             List<Stage.Source> inputs,
             @Nullable KeyRange table,
             double tableRows,
+            boolean isLarge,
             boolean isAlone) {
         /// One that begins with a part of what earlier stages left.
         static Draft reading(List<Integer> stages, boolean isAlone) {
             return new Draft(
-                    earlier(0, false), List.of(new Stage.Source(stages, false)), null, 0, isAlone);
+                    earlier(0, false),
+                    List.of(new Stage.Source(stages, false)),
+                    null,
+                    0,
+                    false,
+                    isAlone);
         }
 
         Draft with(PlanNode newPlan) {
-            return new Draft(newPlan, inputs, table, tableRows, isAlone);
+            return new Draft(newPlan, inputs, table, tableRows, isLarge, isAlone);
         }
     }
 
@@ -73,7 +80,7 @@ final class StageCutter {
     }
 
     private List<Integer> atGateway(PlanNode node, List<Scalar> keys, List<SqlType> keyTypes) {
-        stages.add(new Stage(node, node, List.of(), null, 0, keys, keyTypes, false, true));
+        stages.add(new Stage(node, node, List.of(), null, 0, false, keys, keyTypes, false, true));
         return List.of(stages.size() - 1);
     }
 
@@ -99,6 +106,7 @@ final class StageCutter {
                             draft.inputs(),
                             draft.table(),
                             draft.tableRows(),
+                            draft.isLarge(),
                             keys,
                             keyTypes,
                             draft.isAlone(),
@@ -163,7 +171,8 @@ final class StageCutter {
                         join.leftWidth(),
                         join.rightWidth(),
                         join.rows());
-        return new Draft(plan, inputs, left.table(), left.tableRows(), left.isAlone());
+        return new Draft(
+                plan, inputs, left.table(), left.tableRows(), left.isLarge(), left.isAlone());
     }
 
     /// Whether fewer rows travel so. Right rows without a match must be seen by one task only.
@@ -202,7 +211,12 @@ final class StageCutter {
                         new RowOrigin.Table(fragment, gather.positions(), table.columns().size()),
                         gather.rows());
         return new Draft(
-                plan, List.of(), Keys.ofIndex(table, table.primary()), gather.rows(), false);
+                plan,
+                List.of(),
+                Keys.ofIndex(table, table.primary()),
+                gather.rows(),
+                Gathering.isLarge(gather.scan()),
+                false);
     }
 
     private static PlanNode earlier(int input, boolean isCopied) {

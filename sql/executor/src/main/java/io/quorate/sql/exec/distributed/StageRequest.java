@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.distributed;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.Tag;
 import io.quorate.region.api.KeyRange;
@@ -35,6 +36,7 @@ sealed interface StageRequest {
     /// @param parts of this task's own output
     /// @param memoryBytes what it may hold before it goes on from disk
     /// @param fileBytesMax `temp_file_limit`; -1 for none, which is the only value before cluster version 3
+    /// @param isSpread whether the regions' scan replicas serve the ranges
     record Assignment(
             ByteSlice stage,
             Timestamp snapshot,
@@ -43,7 +45,8 @@ sealed interface StageRequest {
             int part,
             int parts,
             long memoryBytes,
-            long fileBytesMax) {}
+            long fileBytesMax,
+            @Added(1) boolean isSpread) {}
 
     /// Give rows of a part of a task's output, from a block on.
     @Tag(2)

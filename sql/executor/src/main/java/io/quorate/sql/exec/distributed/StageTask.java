@@ -152,7 +152,10 @@ final class StageTask {
                             .statement()
                             .run(
                                     assignment.ranges(),
-                                    Transaction.Program.of(FragmentCodec.write(fragment)));
+                                    new Transaction.Program(
+                                            FragmentCodec.write(fragment),
+                                            false,
+                                            assignment.isSpread()));
             if (pieces == null) {
                 throw new IllegalStateException("a reading transaction wrote nothing");
             }

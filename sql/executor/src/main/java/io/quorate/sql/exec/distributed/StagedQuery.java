@@ -121,8 +121,10 @@ final class StagedQuery implements AutoCloseable {
             @Nullable ByteSlice work, List<List<Integer>> inputs, List<Share> shares, int parts) {}
 
     /// What a task reads of a table, and who has it, as far as known.
-    record Share(List<KeyRange> ranges, @Nullable NodeId home) {
-        static final Share NOTHING = new Share(List.of(), null);
+    ///
+    /// @param isSpread whether the regions' scan replicas serve it
+    record Share(List<KeyRange> ranges, @Nullable NodeId home, boolean isSpread) {
+        static final Share NOTHING = new Share(List.of(), null, false);
     }
 
     /// @param plans of the stages, each behind its inputs
@@ -343,7 +345,8 @@ final class StagedQuery implements AutoCloseable {
                         task.number,
                         task.parts,
                         memoryBytes,
-                        fileBytesMax);
+                        fileBytesMax,
+                        task.share.isSpread());
         StageRequest request = new StageRequest.Run(id, assignment);
         for (int unanswered = 0; unanswered < UNANSWERED_MAX && !over.isDone(); ) {
             Trace ofCall = trace.fork();

@@ -3,6 +3,7 @@ package io.quorate.sql.exec.distributed;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.distributed.StagedQuery.Share;
@@ -14,21 +15,23 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Divides a table among the tasks of the nodes that lead its regions.
+/// Divides a table among the tasks of the nodes that read its regions.
 final class TableShares {
     static final int TASKS_PER_NODE = 2;
 
     private TableShares() {}
 
+    /// @param isSpread whether the regions' scan replicas read them, instead of their leaders
     /// @param reader finds where a region's rows lie, to divide a table of few regions evenly; null if that does not pay
     static List<Share> of(
-            KeyRange table, List<RegionLocation> regions, @Nullable Transaction reader) {
-        Map<NodeId, List<KeyRange>> byLeader = new TreeMap<>();
+            KeyRange table, RegionClient client, boolean isSpread, @Nullable Transaction reader) {
+        List<RegionLocation> regions = client.locationsOf(table);
+        Map<NodeId, List<KeyRange>> byNode = new TreeMap<>();
         for (RegionLocation location : regions) {
-            NodeId leader = location.leader();
+            NodeId home = isSpread ? client.scanReplicaOf(location) : location.leader();
             KeyRange range = location.region().range().intersect(table);
-            byLeader.computeIfAbsent(
-                            leader == null ? location.region().replicas().getFirst() : leader,
+            byNode.computeIfAbsent(
+                            home == null ? location.region().replicas().getFirst() : home,
                             _ -> new ArrayList<>())
                     .addAll(
                             reader != null && regions.size() <= TASKS_PER_NODE
@@ -36,7 +39,7 @@ final class TableShares {
                                     : List.of(range));
         }
         List<Share> shares = new ArrayList<>();
-        byLeader.forEach((node, ranges) -> {
+        byNode.forEach((node, ranges) -> {
             int count = Math.min(TASKS_PER_NODE, ranges.size());
             for (int task = 0; task < count; task++) {
                 // In turn, so that each task has a part of every divided region, however unequal
@@ -45,7 +48,7 @@ final class TableShares {
                 for (int i = task; i < ranges.size(); i += count) {
                     own.add(ranges.get(i));
                 }
-                shares.add(new Share(own, node));
+                shares.add(new Share(own, node, isSpread));
             }
         });
         return shares;

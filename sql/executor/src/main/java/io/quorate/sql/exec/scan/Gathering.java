@@ -9,6 +9,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.exec.coprocessor.FragmentCodec;
 import io.quorate.sql.exec.coprocessor.FragmentPrograms;
 import io.quorate.sql.exec.coprocessor.FragmentResult;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One run of a [PlanNode.Gather]: asks the regions and reads their answers.
 public final class Gathering implements AutoCloseable {
+    /// A smaller scan takes a few milliseconds from the leader's cache, and little room in it.
+    private static final double LARGE_ROWS_MIN = 100_000;
+
     private final PlanNode.Gather node;
     private final RuntimeFilters keyFilters;
     private final Frame frame;
@@ -73,6 +77,15 @@ public final class Gathering implements AutoCloseable {
         return arguments == null
                 ? null
                 : node.fragment().mapExpressions(expr -> withValues(expr, arguments));
+    }
+
+    /// Whether a scan is expected to read enough rows to be spread over the replicas.
+    public static boolean isLarge(PlanNode.Scan scan) {
+        TableStatistics statistics = scan.table().table().statistics();
+        return switch (scan) {
+            case PlanNode.TableScan _ -> statistics != null && statistics.rows() >= LARGE_ROWS_MIN;
+            case PlanNode.IndexScan range -> range.rows() >= LARGE_ROWS_MIN;
+        };
     }
 
     /// The keys that a scan reads; null unless they are one range, or one in each bucket.
@@ -114,7 +127,9 @@ public final class Gathering implements AutoCloseable {
             code = FragmentPrograms.counting(code);
         }
         ProgramCursor pieces =
-                frame.context().statement().run(ranges, new Program(code, fragment.isBrief()));
+                frame.context()
+                        .statement()
+                        .run(ranges, new Program(code, fragment.isBrief(), isLarge(node.scan())));
         return pieces == null ? null : new Gathering(node, keyFilters, frame, fragment, pieces);
     }
 

@@ -105,7 +105,7 @@ class StagedQueryTest {
         return new Plan(
                 ByteSlice.EMPTY,
                 inputs.stream().map(List::of).toList(),
-                List.of(new Share(List.of(), home)),
+                List.of(new Share(List.of(), home, false)),
                 1);
     }
 

@@ -63,6 +63,7 @@ final class SqlRun implements AutoCloseable {
     private SqlRun(long seed) {
         world = new SimWorld(seed);
         world.varyShortcuts();
+        world.varyScans();
         LostNotices.bySeed(world);
         SimRandom random = world.random("run");
         hasSlices = MovingSlices.isChosen(seed, 2);

@@ -47,6 +47,7 @@ final class StagesRun implements AutoCloseable {
 
     private StagesRun(long seed) {
         world = new SimWorld(seed);
+        world.varyScans();
         workers = new Workers(world, FaultPlan.drawn(world.random("run"), FAULTS_LAST));
         cluster = new Cluster(world, Cluster.Switches.NONE, this::startEngine);
     }

@@ -1,0 +1,155 @@
+package io.quorate.region.route;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Slack;
+import io.quorate.common.env.Trace;
+import io.quorate.common.trace.Step;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.KeyError;
+import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.RegionCall;
+import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionError;
+import io.quorate.region.api.RegionHeader;
+import io.quorate.region.api.RegionLocation;
+import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionReply.Answer;
+import io.quorate.region.api.RegionRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the replica that serves a region's large scans, its *scan replica*, and reads there.
+/// Thread-safe.
+///
+/// The choice follows from the region's id, so all gateways agree, and only one node caches a
+/// region's columns. No answer depends on it: a follower reads what the leader would, or refuses.
+public final class ScanReplicas {
+    /// The longest round trip to a scan replica. It admits the zones of one site, where the extra
+    /// call to the leader takes less time than the rows of a request.
+    public static final long ROUND_TRIP_MICROS_MAX = 5_000;
+
+    /// Allows for a follower to catch up, and then to work for as long as a request may.
+    private static final long TRY_NANOS = 1_000_000_000L;
+
+    /// A node that takes this long to fail a read is avoided for [#AVOID_NANOS]. A prompt refusal,
+    /// as after a split, costs too little to give up its cache.
+    private static final long SLOW_FAILURE_NANOS = 250_000_000L;
+
+    private static final long AVOID_NANOS = 10_000_000_000L;
+
+    private final Env env;
+    private final @Nullable LocalRegions local;
+    private final RegionFinder finder;
+    private final Supplier<Set<NodeId>> nearby;
+    private final Map<NodeId, Long> avoidedUntilNanos = new ConcurrentHashMap<>();
+
+    /// @param local the regions of this node; null if it has none
+    /// @param nearby the healthy nodes within [#ROUND_TRIP_MICROS_MAX]
+    public ScanReplicas(
+            Env env,
+            @Nullable LocalRegions local,
+            RegionFinder finder,
+            Supplier<Set<NodeId>> nearby) {
+        this.env = env;
+        this.local = local;
+        this.finder = finder;
+        this.nearby = nearby;
+    }
+
+    /// Returns a region's scan replica. If the leader is not nearby, that is the leader, since a
+    /// follower would have to call it for each request. Null if the leader is unknown.
+    public @Nullable NodeId choose(RegionLocation route) {
+        NodeId leader = route.leader();
+        if (leader == null || !ClusterFeature.FOLLOWER_SCANS.isActive(env)) {
+            return leader;
+        }
+        Set<NodeId> near = nearby.get();
+        List<NodeId> replicas = route.region().replicas().stream().sorted().toList();
+        List<NodeId> usable =
+                replicas.stream().filter(node -> near.contains(node) && !isAvoided(node)).toList();
+        if (usable.isEmpty() || !near.contains(leader)) {
+            return leader;
+        }
+        // The regions of a split have consecutive ids, so a remainder spreads even a few evenly.
+        long id = route.region().id().value();
+        NodeId first = replicas.get(Math.floorMod(id, replicas.size()));
+        return usable.contains(first)
+                ? first
+                : usable.get(Math.floorMod(id / replicas.size(), usable.size()));
+    }
+
+    /// Reads at a region's scan replica, if that is a follower. Null if the leader has to answer.
+    public @Nullable Answer readOnFollower(
+            RegionLocation route, Function<RegionHeader, RegionRequest> request) {
+        NodeId replica = choose(route);
+        if (replica == null || replica.equals(route.leader()) || Cancellation.isWanted()) {
+            return null;
+        }
+        RegionDescriptor region = route.region();
+        RegionCall call =
+                RegionCall.onAnyReplica(
+                        request.apply(new RegionHeader(region.id(), region.epoch())));
+        Answer answer = read(region, replica, call);
+        // Only the leader can wait for the decision of an async commit. It has usually arrived by
+        // now, and a second try keeps the region's rows out of the leader's cache.
+        if (awaitsDecision(answer)) {
+            answer = read(region, replica, call);
+        }
+        return awaitsDecision(answer) ? null : answer;
+    }
+
+    private static boolean awaitsDecision(@Nullable Answer answer) {
+        return answer != null
+                && answer.error() instanceof KeyError.Locked(LockInfo lock)
+                && lock.protocol() == CommitProtocol.ASYNC;
+    }
+
+    private @Nullable Answer read(RegionDescriptor region, NodeId replica, RegionCall call) {
+        long beganNanos = env.clock().nanos();
+        if (send(replica, call) instanceof CallResult.Answered<RegionReply>(RegionReply reply)) {
+            if (reply instanceof Answer answer) {
+                return answer;
+            }
+            if (reply instanceof RegionError.RegionNotFound) {
+                // The leader would not tell that a replica has moved.
+                finder.repair(region.range().start(), region);
+            }
+        }
+        long nowNanos = env.clock().nanos();
+        if (nowNanos - beganNanos >= SLOW_FAILURE_NANOS && !Cancellation.isWanted()) {
+            avoidedUntilNanos.put(replica, nowNanos + AVOID_NANOS);
+        }
+        return null;
+    }
+
+    private CallResult<RegionReply> send(NodeId replica, RegionCall call) {
+        Trace trace = Trace.current();
+        long mark = trace.begin(env);
+        try {
+            return local != null && replica.equals(env.node())
+                    ? new CallResult.Answered<>(local.execute(call, TRY_NANOS))
+                    : env.network()
+                            .call(
+                                    replica,
+                                    RegionServices.REGION,
+                                    call,
+                                    Slack.shortenIfSilent(env, replica, TRY_NANOS));
+        } finally {
+            trace.end(env, mark, Step.READ, call.request().header().region());
+        }
+    }
+
+    private boolean isAvoided(NodeId node) {
+        Long untilNanos = avoidedUntilNanos.get(node);
+        return untilNanos != null && env.clock().nanos() - untilNanos < 0;
+    }
+}
