@@ -2,7 +2,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -20,56 +19,52 @@ final class Measurement {
     record Sample(Workload.Kind kind, Client.Mode mode, long seed, Client.Outcome outcome) {}
 
     private final Workload workload;
-    private final Settings settings;
+    private final List<Workload.Kind> kinds;
     private final Server quorate;
-    private final Optional<Server> postgres;
-    private final SplittableRandom random;
+    private final Server postgres;
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final int earlySeconds = Settings.number("earlySeconds");
+    private final int warmSeconds = Settings.number("warmSeconds");
+    private final int measuredSeconds = Settings.number("seconds");
 
-    Measurement(Workload workload, Settings settings, Server quorate, Optional<Server> postgres) {
+    Measurement(Workload workload, Server quorate, Server postgres) {
         this.workload = workload;
-        this.settings = settings;
         this.quorate = quorate;
         this.postgres = postgres;
-        random = new SplittableRandom(settings.seed());
+        List<String> names = Settings.words("workloads");
+        kinds = workload.kinds().stream().filter(kind -> names.contains(kind.name())).toList();
     }
 
     void run() throws SQLException {
-        boolean timed = settings.passes() == 0;
-        if (timed) {
-            warmUp();
-        }
+        warmUp();
         followLeader("measuring");
         quorate.resetPlanning();
         List<Sample> ours = new ArrayList<>();
         List<Sample> theirs = new ArrayList<>();
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.measureSeconds());
-        for (int done = 0;
-                timed ? System.nanoTime() < end : done < settings.passes();
-                done += PASSES_PER_ROUND) {
-            int left = timed ? PASSES_PER_ROUND : settings.passes() - done;
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(measuredSeconds);
+        do {
             quorate.followLeader(workload.tables().keySet());
             List<Sample> round;
-            try (var _ = new Pause(Settings.words("PG_PORTS"))) {
-                round = passes(Math.min(PASSES_PER_ROUND, left));
+            try (var _ = new Alone("Quorate")) {
+                round = passes(PASSES_PER_ROUND);
             }
             ours.addAll(round);
             theirs.addAll(measurePostgres(round));
-        }
-        String title = timed ? "Warm, after " + settings.warmSeconds() + " s" : "Without a warm-up";
-        new Report(settings, ours, theirs).print(title, quorate.planning());
+        } while (System.nanoTime() < end);
+        new Report(kinds, ours, theirs)
+                .print("Warm, after " + warmSeconds + " s", quorate.planning());
     }
 
     private void warmUp() throws SQLException {
         long start = System.nanoTime();
-        List<Sample> before = runUntil(start, settings.earlySeconds());
+        List<Sample> before = runUntil(start, earlySeconds);
         quorate.resetPlanning();
-        List<Sample> early =
-                runUntil(System.nanoTime(), Math.ceilDiv(settings.measureSeconds(), 3));
+        List<Sample> early = runUntil(System.nanoTime(), Math.ceilDiv(measuredSeconds, 3));
         Server.Planning planning = quorate.planning();
-        List<Sample> after = runUntil(start, settings.warmSeconds());
+        List<Sample> after = runUntil(start, warmSeconds);
         catchUp(before);
-        new Report(settings, early, measurePostgres(early))
-                .print("After " + settings.earlySeconds() + " s", planning);
+        new Report(kinds, early, measurePostgres(early))
+                .print("After " + earlySeconds + " s", planning);
         catchUp(after);
     }
 
@@ -92,11 +87,11 @@ final class Measurement {
 
     private List<Sample> passes(int count) throws SQLException {
         List<Sample> samples = new ArrayList<>();
-        List<Workload.Kind> kinds = new ArrayList<>(settings.kinds());
+        List<Workload.Kind> order = new ArrayList<>(kinds);
         for (int pass = 0; pass < count; pass++) {
-            for (Client.Mode mode : settings.modes()) {
-                Collections.shuffle(kinds, random);
-                for (Workload.Kind kind : kinds) {
+            for (Client.Mode mode : Client.Mode.values()) {
+                Collections.shuffle(order, random);
+                for (Workload.Kind kind : order) {
                     samples.add(execute(quorate, kind, mode, random.nextLong()));
                 }
             }
@@ -113,18 +108,15 @@ final class Measurement {
     }
 
     private List<Sample> measurePostgres(List<Sample> samples) throws SQLException {
-        try (var _ = new Pause(postgres.isEmpty() ? List.of() : Settings.words("NODE_PORTS"))) {
+        try (var _ = new Alone("PostgreSQL")) {
             return repeat(samples);
         }
     }
 
     private List<Sample> repeat(List<Sample> samples) throws SQLException {
-        if (postgres.isEmpty()) {
-            return List.of();
-        }
         List<Sample> repeated = new ArrayList<>();
         for (Sample ours : samples) {
-            Sample theirs = execute(postgres.get(), ours.kind(), ours.mode(), ours.seed());
+            Sample theirs = execute(postgres, ours.kind(), ours.mode(), ours.seed());
             if (ours.outcome().hash() != theirs.outcome().hash()
                     || ours.outcome().rows() != theirs.outcome().rows()) {
                 List<Sql> statements = new Generator(workload, ours.seed()).statements(ours.kind());

@@ -1,29 +1,24 @@
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
-/// A Markdown table of median latencies. A ratio is the baseline's time divided by Quorate's.
+/// A Markdown table of median latencies. A ratio is PostgreSQL's time divided by Quorate's.
 record Report(
-        Settings settings,
-        String name,
+        List<Workload.Kind> kinds,
         List<Measurement.Sample> quorate,
-        String baselineName,
-        List<Measurement.Sample> baseline) {
-    Report(Settings settings, List<Measurement.Sample> quorate, List<Measurement.Sample> postgres) {
-        this(settings, "Quorate", quorate, "PostgreSQL", postgres);
-    }
-
+        List<Measurement.Sample> postgres) {
     private record Column(String title, ToDoubleFunction<Workload.Kind> value) {}
 
     private static final String RATIO = "Ratio";
 
     void print(String title, Server.Planning planning) {
         List<Column> columns =
-                settings.modes().stream().flatMap(mode -> columns(mode).stream()).toList();
+                Stream.of(Client.Mode.values()).flatMap(mode -> columns(mode).stream()).toList();
         System.out.printf("## %s%n%n", title);
         line("Median ms", "Rows", columns.stream().map(Column::title).toList());
         System.out.println("|---".repeat(columns.size() + 2) + "|");
-        for (Workload.Kind kind : settings.kinds()) {
+        for (Workload.Kind kind : kinds) {
             double rows =
                     quorate.stream()
                             .filter(sample -> sample.kind().equals(kind))
@@ -49,21 +44,18 @@ record Report(
                                                         .average()
                                                         .orElseThrow())))
                         .toList());
-        if (!baseline.isEmpty()) {
-            line(
-                    "Lowest",
-                    "",
-                    columns.stream()
-                            .map(column ->
-                                    column.title().equals(RATIO)
-                                            ? figure(values(column).min().orElseThrow())
-                                            : "")
-                            .toList());
-        }
+        line(
+                "Lowest",
+                "",
+                columns.stream()
+                        .map(column ->
+                                column.title().equals(RATIO)
+                                        ? figure(values(column).min().orElseThrow())
+                                        : "")
+                        .toList());
         System.out.printf(
-                "%n%d passes, seed %d. Cached plans: %.1f %% (%d plans for %d statements).%n%n",
-                quorate.size() / settings.kinds().size() / settings.modes().size(),
-                settings.seed(),
+                "%n%d passes. Cached plans: %.1f %% (%d plans for %d statements).%n%n",
+                quorate.size() / kinds.size() / Client.Mode.values().length,
                 Math.max(0, 100 - 100.0 * planning.plans() / planning.calls()),
                 planning.plans(),
                 planning.calls());
@@ -75,16 +67,16 @@ record Report(
     }
 
     private List<Column> columns(Client.Mode mode) {
-        var ours = new Column(name + ", " + mode, kind -> millis(quorate, kind, mode));
-        var theirs = new Column(baselineName + ", " + mode, kind -> millis(baseline, kind, mode));
+        var ours = new Column("Quorate, " + mode, kind -> millis(quorate, kind, mode));
+        var theirs = new Column("PostgreSQL, " + mode, kind -> millis(postgres, kind, mode));
         var ratio =
                 new Column(
-                        RATIO, kind -> millis(baseline, kind, mode) / millis(quorate, kind, mode));
-        return baseline.isEmpty() ? List.of(ours) : List.of(theirs, ours, ratio);
+                        RATIO, kind -> millis(postgres, kind, mode) / millis(quorate, kind, mode));
+        return List.of(theirs, ours, ratio);
     }
 
     private DoubleStream values(Column column) {
-        return settings.kinds().stream().mapToDouble(column.value());
+        return kinds.stream().mapToDouble(column.value());
     }
 
     private static double millis(

@@ -25,16 +25,14 @@ final class Server implements AutoCloseable {
     private record SessionKey(String port, String schema, Client.Mode mode, int number) {}
 
     private final List<String> ports;
-    private final String database;
     private final Connection control;
     private final Map<Client.Mode, Client> clients = new EnumMap<>(Client.Mode.class);
     private final Map<SessionKey, Client> sessions = new HashMap<>();
     private String port;
 
     /// Takes the ports in the order of the nodes' ids.
-    Server(List<String> ports, String database) throws SQLException {
+    Server(List<String> ports) throws SQLException {
         this.ports = ports;
-        this.database = database;
         port = ports.getFirst();
         control = connect(port, Client.Mode.LITERALS);
     }
@@ -97,7 +95,7 @@ final class Server implements AutoCloseable {
     }
 
     /// Returns the ports, first that of the node that leads the fewest regions of the tables.
-    List<String> portsByRegionsLed(Collection<String> tables) throws SQLException {
+    private List<String> portsByRegionsLed(Collection<String> tables) throws SQLException {
         if (ports.size() == 1) {
             return ports;
         }
@@ -158,9 +156,7 @@ final class Server implements AutoCloseable {
         return DriverManager.getConnection(
                 "jdbc:postgresql://127.0.0.1:"
                         + port
-                        + "/"
-                        + database
-                        + "?user=quorate"
+                        + "/quorate?user=quorate"
                         + (mode == Client.Mode.LITERALS ? "&preferQueryMode=simple" : ""));
     }
 

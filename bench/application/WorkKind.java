@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A kind of the part `work`, read from its file. Besides `setup` and `rows` of [Workload], a file has these sections:
+/// A workload of the comparison of two builds, read from its file. Besides `setup` and `rows` of [Workload], a file has these sections:
 ///
 /// - `-- prepare`: statements before each run, which are not timed. It is optional.
 /// - `-- run REPEATS CLIENTS`: a run executes these statements so many times, shared among the clients. Further words
-///   may follow: `apart` leaves the kind out of the mean, `prepared` sends parameters instead of literals, and
+///   may follow: `prepared` sends parameters instead of literals, and
 ///   `pipeline` sends the statements of a repeat together.
 /// - `-- check`: statements that return the final contents.
 ///
@@ -19,23 +19,14 @@ record WorkKind(
     /// The statements of one run.
     record Run(List<Sql> prepare, List<List<Sql>> repeats) {}
 
-    /// Reads the kinds with these names, or all if there are no names.
-    static List<WorkKind> read(Path folder, List<String> names, int shrink) throws IOException {
-        List<String> all;
-        try (Stream<Path> files = Files.list(folder)) {
-            all =
-                    files.map(file -> file.getFileName().toString())
-                            .filter(file -> file.endsWith(".sql"))
-                            .map(file -> file.replace(".sql", ""))
-                            .sorted()
-                            .toList();
-        }
+    /// Reads the kinds in a folder, in the order of their names.
+    static List<WorkKind> read(Path folder, int shrink) throws IOException {
         List<WorkKind> kinds = new ArrayList<>();
-        for (String name : names.isEmpty() ? all : names) {
-            if (!all.contains(name)) {
-                throw new IllegalArgumentException("KINDS takes " + all + ", not " + name);
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".sql")).sorted().toList()) {
+                kinds.add(parse(file.getFileName().toString().replace(".sql", ""), file, shrink));
             }
-            kinds.add(parse(name, folder.resolve(name + ".sql"), shrink));
         }
         return kinds;
     }
@@ -44,20 +35,12 @@ record WorkKind(
         return "work_" + name;
     }
 
-    List<String> tables() {
-        return workload.tables().keySet().stream().map(table -> schema() + "." + table).toList();
-    }
-
     int repeats() {
         return Integer.parseInt(run.heading().get(1));
     }
 
     int clients() {
         return Integer.parseInt(run.heading().get(2));
-    }
-
-    boolean isApart() {
-        return run.heading().contains("apart");
     }
 
     Client.Mode mode() {

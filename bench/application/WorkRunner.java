@@ -27,11 +27,6 @@ final class WorkRunner {
         this.threads = threads;
     }
 
-    /// Puts a single client on a node that does not lead, and several clients on all nodes.
-    void connect() throws SQLException {
-        connect(server.portsByRegionsLed(kind.tables()));
-    }
-
     /// Spreads the clients over the ports, beginning with the first.
     void connect(List<String> ports) throws SQLException {
         clients.clear();
@@ -43,13 +38,6 @@ final class WorkRunner {
                             kind.mode(),
                             i / ports.size()));
         }
-    }
-
-    /// Returns the nanoseconds that the run took.
-    long run(long seed) throws SQLException, InterruptedException {
-        WorkKind.Run run = kind.generate(seed, kind.repeats());
-        prepare(run);
-        return time(run);
     }
 
     void prepare(WorkKind.Run run) throws SQLException {

@@ -33,18 +33,6 @@ record Workload(List<String> setup, Map<String, Table> tables, List<Kind> kinds)
         return new Workload(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
     }
 
-    Kind kind(String name) {
-        return kinds.stream()
-                .filter(kind -> kind.name().equals(name))
-                .findAny()
-                .orElseThrow(() ->
-                        new IllegalArgumentException(
-                                "KINDS takes "
-                                        + kinds.stream().map(Kind::name).toList()
-                                        + ", not "
-                                        + name));
-    }
-
     void add(Section section, int shrink) {
         List<String> heading = section.heading();
         switch (section.type()) {

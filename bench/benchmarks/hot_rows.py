@@ -77,7 +77,7 @@ Rates = dict[tuple[str, Setup, int], list[float]]
 class Tables:
     """One copy of a workload's tables, in a schema of its own, and the count of its commits."""
 
-    def __init__(self, folder: Path, system: System, workload: str, is_split: bool) -> None:
+    def __init__(self, run: Run, system: System, workload: str, is_split: bool) -> None:
         self.system = system
         self.retries = 0
         self._commits = 0
@@ -86,8 +86,7 @@ class Tables:
         text = (FILES / f"{workload}.sql").read_text()
         self._sections = dict(re.findall(r"(?ms)^-- (schema|split|transaction|books)\n(.*?)(?:\n\n|\Z)", text))
         self._names = [f"{self._schema}.{name}" for name in re.findall(r"CREATE TABLE (\w+)", text)]
-        self._script = folder / f"{workload}.pgbench"
-        self._script.write_text(VARIABLES + self._sections["transaction"])
+        self._script = run.write(f"{workload}.pgbench", VARIABLES + self._sections["transaction"])
         system.sql(f"create schema {self._schema}")
         self._sql(f"\\set hot_rows 1\n\\set accounts {ACCOUNTS}\n{self._sections['schema']}\n"
                   f"analyze {', '.join(self._names)};")
@@ -126,9 +125,9 @@ def measure(run: Run) -> None:
     environment = {**preload(SLOW_SYNC, run.folder), "SYNC_DELAY_FILE": str(delay_file)}
     peer, cluster = run.start_postgres(environment=environment), run.start_quorate(environment=environment)
     progress("Loading the tables")
-    postgres = {name: Tables(run.folder, peer, name, False) for name in run.workloads}
+    postgres = {name: Tables(run, peer, name, False) for name in run.workloads}
     # The unsplit tables come first, so that no later split falls between them.
-    quorate = {(name, is_split): Tables(run.folder, cluster, name, is_split)
+    quorate = {(name, is_split): Tables(run, cluster, name, is_split)
                for is_split in (False, True) for name in run.workloads}
 
     def quorate_rate(name: str, setup: Setup, seconds: int) -> float:

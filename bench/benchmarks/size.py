@@ -64,7 +64,7 @@ class Table:
             "page": f"\\set n random(0, {self.accounts - 1})\nselect * from item where account = :n",
             "update": f"{any_row}\nupdate item set amount = amount + 1 where id = md5(:n::text)::uuid",
         }.items():
-            (run.folder / f"{name}.sql").write_text(script + "\n")
+            run.write(f"{name}.sql", script)
 
     def load(self, turns: int) -> None:
         """Copies the rows into both systems in turn, and records the rate of each turn as `COPY`."""

@@ -36,6 +36,7 @@ QUERIES = Option("--queries", existing_path, "DIR",
                  "a clone of github.com/apache/datafusion-benchmarks, which has the TPC's queries under its Fair Use Policy")
 QUERIES_COMMIT = "94413643df7e1746b03286d01ad59c0e00aff10b"
 TPCH = CHECKOUT / "bench/tpch"
+TPCH_SCALE_MIN = 0.01
 SLOW_MILLIS = 100  # below it, a ratio says little about the query
 
 
@@ -45,6 +46,8 @@ class Answer(NamedTuple):
 
 
 def measure_tpch(run: Run) -> None:
+    if run[SCALE] < TPCH_SCALE_MIN:
+        raise Failure(f"below scale {TPCH_SCALE_MIN}, the generator of TPC-H repeats keys")
     queries = {name: (TPCH / f"queries/{name:0>2}.sql").read_text() for name in run.workloads}
     rows = generated(TPCH / "TpchFiles.java", run[SCALE])
     copies = "".join(f"\\copy {file.name} from {file.name} delimiter '|'\n" for file in sorted(rows.iterdir()))

@@ -19,7 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// The client of compare.sh. Its arguments are `validate`, or the addresses of the baseline, the control and the
+/// The client of `bench/run compare`. Its arguments are the nodes of the baseline, the control and the
 /// candidate.
 ///
 /// In a round, each workload has a turn of one or more pairs. In a pair, the three sides execute the same run, one
@@ -62,14 +62,16 @@ final class Comparison {
 
     private final ExecutorService threads =
             Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
-    private final List<Task> tasks = Task.select(Settings.words("KINDS"), threads);
+    private final List<Task> tasks = Task.select(Settings.words("workloads"), threads);
     private final Duration limit =
             Duration.ofSeconds(
-                    Settings.number("RUN_SECONDS", Math.min(570, 30 + 90 * tasks.size()), 1));
-    private final int delayMillis = Settings.number("DELAY_MS", 0, 0);
+                    Settings.number("seconds") > 0
+                            ? Settings.number("seconds")
+                            : Math.min(570, 30 + 90 * tasks.size()));
+    private final int delayMillis = Settings.number("roundTripMillis");
     private final Pair.Measure deciding =
             delayMillis == 0 ? Pair.Measure.CPU : Pair.Measure.ELAPSED;
-    private final SplittableRandom random = new SplittableRandom(Settings.number("SEED", 1, 0));
+    private final SplittableRandom random = new SplittableRandom(Settings.number("seed"));
     private final long startNanos = System.nanoTime();
     private final List<Side> sides = new ArrayList<>();
     private final Map<Side, Map<Side.Counter, Double>> idleCountsPerNano =
@@ -84,11 +86,10 @@ final class Comparison {
 
     public static void main(String[] arguments) throws Exception {
         try {
-            var comparison = new Comparison();
-            System.exit(arguments[0].equals("validate") ? 0 : comparison.run(arguments));
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            System.err.println("compare.sh: " + describe(e));
-            System.exit(e instanceof IllegalArgumentException ? 2 : 1);
+            System.exit(new Comparison().run(arguments));
+        } catch (IllegalStateException e) {
+            System.err.println(describe(e));
+            System.exit(1);
         }
     }
 

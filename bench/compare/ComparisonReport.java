@@ -39,8 +39,8 @@ record ComparisonReport(
                     deciding.title);
         } else {
             System.out.printf(
-                    "%s decides. **Unusable**, since the control differs by over 5 %%; measure again with `KINDS=\"%s\"`.%n",
-                    deciding.title, String.join(" ", unusable));
+                    "%s decides. **Unusable**, since the control differs by over 5 %%; measure again with `--workloads %s`.%n",
+                    deciding.title, String.join(",", unusable));
         }
         return unusable.isEmpty();
     }

@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 
 /// One of the three clusters of a comparison. Its first node leads the oracle, and all tables that name no other zone.
 final class Side {
@@ -31,7 +30,6 @@ final class Side {
         }
     }
 
-    private static final int NODES = 3;
     private static final Duration PLACEMENT_TIMEOUT = Duration.ofMinutes(2);
 
     /// Followers learn of the last commit at the leader's next tick, within 100 ms.
@@ -46,17 +44,17 @@ final class Side {
     final List<String> ports;
     final Server server;
     final CpuClock clock;
-    private final int firstMetricsPort;
+    private final List<String> metricsPorts;
 
-    /// Connects to the nodes at `PORT:METRICS_PORT:PID,PID,PID`. The ports are those of the first node.
-    Side(String name, String address) throws SQLException {
-        String[] parts = address.split(":");
-        int firstPort = Integer.parseInt(parts[0]);
+    /// Connects to nodes that are each given as `PORT:METRICS_PORT:PID`, with commas between them.
+    Side(String name, String addresses) throws SQLException {
+        List<String[]> nodes =
+                Arrays.stream(addresses.split(",")).map(node -> node.split(":")).toList();
         this.name = name;
-        ports = IntStream.range(firstPort, firstPort + NODES).mapToObj(Integer::toString).toList();
-        firstMetricsPort = Integer.parseInt(parts[1]);
-        clock = new CpuClock(Arrays.stream(parts[2].split(",")).map(Integer::valueOf).toList());
-        server = new Server(ports, "quorate");
+        ports = nodes.stream().map(node -> node[0]).toList();
+        metricsPorts = nodes.stream().map(node -> node[1]).toList();
+        clock = new CpuClock(nodes.stream().map(node -> Integer.valueOf(node[2])).toList());
+        server = new Server(ports);
         server.execute("ALTER SYSTEM SET leader_zone = 'zone1'");
     }
 
@@ -99,7 +97,7 @@ final class Side {
     /// so this reads `/metrics`.
     Map<Counter, Double> counters() throws IOException {
         Map<Counter, Double> sums = new EnumMap<>(Counter.class);
-        for (int port = firstMetricsPort; port < firstMetricsPort + NODES; port++) {
+        for (String port : metricsPorts) {
             URI metrics = URI.create("http://127.0.0.1:" + port + "/metrics");
             try (InputStream reply =
                     metrics.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /// A workload of the comparison. A seed determines the statements of a run, so all sides do the same work.
 interface Task {
@@ -40,10 +39,10 @@ interface Task {
 
     WorkRunner.Answers answers(Side side);
 
-    /// Returns the workloads with these names or in these groups, or all but the group `spread` if there are no names.
+    /// Returns the workloads with these names or in these groups.
     static List<Task> select(List<String> names, Executor threads) throws IOException {
         List<Task> all = new ArrayList<>();
-        for (WorkKind kind : WorkKind.read(Path.of("bench/compare/short"), List.of(), 1)) {
+        for (WorkKind kind : WorkKind.read(Path.of("bench/compare/short"), 1)) {
             all.add(new OfFile(kind, "short", kind.repeats(), threads));
         }
         Workload application = Workload.read(Path.of("bench/application"), Statements.SHRINK);
@@ -51,25 +50,12 @@ interface Task {
             all.add(new Statements(application, false, mode));
             all.add(new Statements(application, true, mode));
         }
-        for (WorkKind kind : WorkKind.read(Path.of("bench/application/work"), List.of(), 5)) {
+        for (WorkKind kind : WorkKind.read(Path.of("bench/application/work"), 5)) {
             String group = kind.name().startsWith("wide_") ? "wide" : "work";
             all.add(new OfFile(kind, group, Math.ceilDiv(kind.repeats(), 5), threads));
         }
-        if (names.isEmpty()) {
-            return all;
-        }
-        for (WorkKind kind : WorkKind.read(Path.of("bench/compare/spread"), List.of(), 1)) {
+        for (WorkKind kind : WorkKind.read(Path.of("bench/compare/spread"), 1)) {
             all.add(new OfFile(kind, "spread", kind.repeats(), threads));
-        }
-        List<String> known =
-                all.stream()
-                        .flatMap(task -> Stream.of(task.group(), task.name()))
-                        .distinct()
-                        .toList();
-        for (String name : names) {
-            if (!known.contains(name)) {
-                throw new IllegalArgumentException("KINDS takes " + known + ", not " + name);
-            }
         }
         return all.stream()
                 .filter(task -> names.contains(task.name()) || names.contains(task.group()))

@@ -8,5 +8,6 @@ A benchmark is a module in bench/benchmarks with a `Benchmark`, and a line in th
     clients     pgbench
     tools       Java programs, their libraries from Maven Central, and preloaded C libraries
     processes   programs, ports, CPU time and pauses
+    proxy       a delay between nodes
     report      Markdown
 """

@@ -76,6 +76,7 @@ def settings(text: str) -> dict[str, str]:
 
 
 WARM_UP = Option("--warm-up", at_least(0), "SECONDS", "unmeasured work before the first round")
+EARLY_FROM = Option("--early-from", at_least(1), "SECONDS", "the work since a restart after which the first minute is measured")
 SECONDS = Option("--seconds", at_least(1), "N", "the length of each measured run")
 ROUNDS = Option("--rounds", at_least(1), "N", "the runs behind each figure")
 CLIENTS = Option("--clients", at_least(1), "N", "connections that work at once")

@@ -38,9 +38,10 @@ class Failure(Exception):
 class Process:
     """A program in the background, whose output goes to a log."""
 
-    def __init__(self, command: Command, log: Path, environment: Environment | None = None, user: str | None = None) -> None:
+    def __init__(self, command: Command, log: Path, environment: Environment | None = None, user: str | None = None,
+                 closing_signal: signal.Signals | None = None) -> None:
         self.log = log
-        self._is_postgres = command[0] == "postgres"
+        self._closing_signal = closing_signal
         # A group of its own keeps Ctrl-C away. A session would not do: Linux schedules each as a whole, so that one
         # node's compactions would not yield to the others.
         with log.open("a") as output:
@@ -72,18 +73,23 @@ class Process:
             raise Failure(f"a process does not stop within {STOP_SECONDS_MAX} s. {self.log_end()}") from None
 
     def close(self) -> None:
-        """Ends a process whose data is no longer needed. A killed PostgreSQL would leave its shared memory behind."""
-        if self._is_postgres:
-            self._child.send_signal(signal.SIGQUIT)
-            self._child.wait()
+        """Ends a process whose data is no longer needed. It is killed unless it has a signal for that."""
+        if self._closing_signal:
+            self._child.send_signal(self._closing_signal)
+            with suppress(subprocess.TimeoutExpired):
+                self._child.wait(STOP_SECONDS_MAX)
         self.kill()
 
     def kill(self) -> None:
-        """Kills the process and its children at once, as the loss of a machine does."""
         if self.is_running():
-            self._child.send_signal(signal.SIGSTOP)  # so that no child starts later
-            _signal(set(family_ticks({self.pid})), signal.SIGKILL)
+            kill_family(self.pid)
         self._child.wait()
+
+
+def kill_family(pid: int) -> None:
+    """Kills a process and its children at once, as the loss of a machine does."""
+    os.kill(pid, signal.SIGSTOP)  # so that no child starts later
+    _signal(set(family_ticks({pid})), signal.SIGKILL)
 
 
 def execute(command: Command, stdin: str = "", environment: Environment | None = None, user: str | None = None,
@@ -139,14 +145,19 @@ def machine_cpu_seconds() -> float:
     return (user + nice + system + irq + softirq + steal) / TICKS_PER_SECOND
 
 
-def compiler_seconds(pids: set[int]) -> float:
-    """Returns the CPU time of the JIT's threads in these processes."""
-    ticks = 0
+def thread_seconds(pids: set[int]) -> dict[str, float]:
+    """Returns the CPU time of each thread of these processes, by its name and id."""
+    seconds = {}
     for stat in (path for pid in pids for path in Path(f"/proc/{pid}/task").glob("*/stat")):
         with suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended
-            name, _, rest = stat.read_text().rpartition(")")
-            ticks += sum(map(int, rest.split()[11:13])) if "CompilerThre" in name else 0
-    return ticks / TICKS_PER_SECOND
+            name, _, rest = stat.read_text().partition("(")[2].rpartition(")")
+            seconds[f"{name}/{stat.parent.name}"] = sum(map(int, rest.split()[11:13])) / TICKS_PER_SECOND
+    return seconds
+
+
+def compiler_seconds(pids: set[int]) -> float:
+    """Returns the CPU time of the JIT's threads in these processes."""
+    return sum(seconds for name, seconds in thread_seconds(pids).items() if "CompilerThre" in name)
 
 
 def io_bytes(pids: set[int], counter: str) -> int:

@@ -82,12 +82,21 @@ class Run:
     @contextmanager
     def alone(self, system: System) -> Iterator[None]:
         """Pauses all other systems, and gives them time to recover after a long pause."""
-        others = {pid for other in self._systems if other is not system for pid in other.pids}
+        others = self.others(system)
         start = time.monotonic()
         with paused(others):
             yield
         if others and time.monotonic() - start > HARMLESS_PAUSE_SECONDS:
             time.sleep(RECOVERY_SECONDS)
+
+    def others(self, system: System) -> set[int]:
+        """Returns the processes of all other systems."""
+        return {pid for other in self._systems if other is not system for pid in other.pids}
+
+    def write(self, name: str, text: str) -> Path:
+        """Writes a file of the run, such as a script of pgbench."""
+        (self.folder / name).write_text(text + "\n", encoding="utf-8")
+        return self.folder / name
 
     def require_disk(self, needed_bytes: float) -> None:
         free = shutil.disk_usage(self.folder).free
@@ -105,3 +114,4 @@ class Benchmark(NamedTuple):
     workloads: Sequence[str]  # what --workloads chooses from; if empty, there is no such option
     options: Mapping[Option[Any], str | None]  # each with its default as a user would type it, or None if it is required
     measure: Callable[[Run], None]  # prints the report, and raises Failure if a check fails
+    needs_psycopg: bool = False  # if so, it runs with the Python of `tests/provide python`

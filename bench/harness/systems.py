@@ -3,10 +3,11 @@
 import csv
 import os
 import shutil
+import signal
 import subprocess
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from http.client import HTTPConnection
 from pathlib import Path
 
@@ -45,6 +46,15 @@ def request(port: int, path: str, body: str | None = None) -> tuple[int, str]:
             return response.status, response.read().decode()
     except OSError as error:
         return 0, str(error)
+
+
+def stored_bytes(folder: Path) -> int:
+    blocks = 0
+    for parent, _, names in os.walk(folder):
+        for name in names:
+            with suppress(FileNotFoundError):  # a compaction has deleted it
+                blocks += os.stat(Path(parent, name)).st_blocks
+    return 512 * blocks
 
 
 class System:
@@ -140,7 +150,15 @@ class Quorate(System):
     def __init__(self, launcher: Path, folder: Path, count: int, environment: Environment) -> None:
         folder.mkdir()
         self.launcher = launcher
-        self.nodes = [Node(launcher, folder / f"node{n + 1}", environment) for n in range(count)]
+        self.nodes: list[Node] = []
+        self._folder, self._environment = folder, environment
+        for _ in range(count):
+            self.add_node()
+
+    def add_node(self) -> Node:
+        """Adds a node that has not started yet."""
+        self.nodes.append(Node(self.launcher, self._folder / f"node{len(self.nodes) + 1}", self._environment))
+        return self.nodes[-1]
 
     def start(self, arguments: Sequence[str] = (), peer_ports: Sequence[int] = ()) -> None:
         """Bootstraps the cluster. `{id}` in an argument is the node's id, and `peer_ports` are those of a proxy."""
@@ -164,6 +182,11 @@ class Quorate(System):
     @property
     def processes(self) -> list[Process]:
         return [node.process for node in self.nodes if node.process]
+
+    def is_healthy(self) -> bool:
+        """Tells whether all started nodes are ready, and the cluster can lose any of them."""
+        return all(node.is_ready() for node in self.nodes if node.process) and any(
+            row["topic"] == "health" and row["verdict"] == "healthy" for row in self.rows("show health"))
 
     def leading_port(self) -> int:
         return self.leading_node().sql_port
@@ -201,7 +224,8 @@ class Postgres(System):
         def serve(name: str, port: int) -> None:
             options = [f"--{key}={value}" for key, value in
                        {"listen_addresses": HOST, "port": port, "unix_socket_directories": "", **settings}.items()]
-            process = Process(["postgres", "-D", name, *options], self._folder / f"{name}.log", environment, POSTGRES_USER)
+            process = Process(["postgres", "-D", name, *options], self._folder / f"{name}.log", environment, POSTGRES_USER,
+                              signal.SIGQUIT)  # a killed one would leave its shared memory behind
             self._processes.append(process)
 
             def is_ready() -> bool:

@@ -41,6 +41,11 @@ def java_command(sources: Sequence[Path], jars: Sequence[Path], jvm: Sequence[st
     return [str(jdk() / "bin/java"), *jvm, "-cp", f"{classes}{os.pathsep}{class_path}"]
 
 
+def properties(**values: object) -> list[str]:
+    """Returns the system properties that bench/application/Settings.java reads. A list has commas between its values."""
+    return [f"-Dbench.{name}={','.join(map(str, value)) if isinstance(value, list) else value}" for name, value in values.items()]
+
+
 def preload(source: Path, folder: Path) -> dict[str, str]:
     """Compiles a C file into a folder that PostgreSQL's user can read, and returns the environment that preloads it."""
     library = folder / f"{source.stem}.so"

@@ -10,7 +10,7 @@ ${row} ${row | format person%d@example.com} ${json 150 500}
 -- prepare
 INSERT INTO person SELECT * FROM fixture;
 
--- run 1 1 apart
+-- run 1 1
 TRUNCATE person;
 
 -- check

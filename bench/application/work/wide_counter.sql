@@ -6,7 +6,7 @@ CREATE TABLE article (id bigint PRIMARY KEY, title text NOT NULL, views bigint N
 -- rows article 100
 ${row} ${text 20 60} ${int 1 1} ${text 190000 210000}
 
--- run 300 6 apart
+-- run 300 6
 UPDATE article SET views = views + 1 WHERE id = ${any article};
 
 -- check

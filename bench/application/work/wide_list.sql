@@ -6,7 +6,7 @@ CREATE TABLE article (id bigint PRIMARY KEY, title text NOT NULL, views bigint N
 -- rows article 100
 ${row} ${text 20 60} ${int 1 1000} ${text 190000 210000}
 
--- run 50 1 apart
+-- run 50 1
 SELECT id, title, views FROM article ORDER BY id DESC LIMIT 100;
 
 -- check

@@ -11,7 +11,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Checks the statistics of `bench/compare.sh`. The benchmark is in no module, so the test compiles its source.
+/// Checks the statistics of `bench/run compare`. The benchmark is in no module, so the test compiles its source.
 class BenchmarkEstimateTest {
     @Test
     void ratiosGiveTheirMeanRangeAndVerdict(@TempDir Path classes) throws Exception {

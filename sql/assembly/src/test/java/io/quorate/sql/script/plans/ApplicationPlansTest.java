@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Replays the statements of `bench/application.sh`, and counts every run of the optimizer as a miss.
+/// Replays the statements of `bench/run application`, and counts every run of the optimizer as a miss.
 @Scaled
 @DefaultTier
 final class ApplicationPlansTest {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three processes that each see 16 processors, and so run several shards, event loops, Raft loops and appliers. Peers and
-/// clients use TLS. `bench/threads.sh` measures how evenly the threads are loaded.
+/// clients use TLS. `bench/run threads` measures how evenly the threads are loaded.
 final class ManyProcessorsTest {
     private static final String MAIN = QuorateCommand.class.getName();
     private static final int REGIONS = 16;

@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /// A workload of the resource folder `hot-rows`, which `bench/run hot-rows` reads too.
-/// `docs/internals/benchmarks.md` describes the sections and variables of those files.
+/// A blank line ends each section of its file. `schema` has the variables `:hot_rows` and
+/// `:accounts`, and `books` has `:commits`. `transaction` has the key of the `:hot` row, one `:part`
+/// of its ten, an `:account` and an `:amount`. Each query of `books` stands on one line.
 ///
 /// @param schema creates and fills the tables
 /// @param split gives each table that the transaction writes a region of its own
