@@ -20,37 +20,33 @@ import org.jspecify.annotations.Nullable;
 /// The writes that an [MvccReader] shows on top of its snapshot: those of the log's tail, and then
 /// the commits of decided locks. The snapshot may already have the first of them. For one thread.
 final class AssumedCommits {
-    /// The writes to one key, in order: as one list, and by the batches that they come from.
-    private record Writes(List<EngineBatch.Write> all, List<KeyWrites> batches) {
-        /// Unlike `List.of()`, the empty list of `Collections` allocates no iterator.
-        static final Writes NONE = new Writes(Collections.emptyList(), Collections.emptyList());
-    }
+    /// By user key: the writes of each batch, in order.
+    private final Map<ByteSlice, List<KeyWrites>> batches = new HashMap<>();
 
-    /// By user key.
-    private final Map<ByteSlice, Writes> writes = new HashMap<>();
-
-    void add(ByteSlice key, List<KeyWrites> later) {
-        Writes earlier =
-                writes.computeIfAbsent(
-                        key, _ -> new Writes(new ArrayList<>(2), new ArrayList<>(1)));
-        earlier.batches().addAll(later);
-        later.forEach(batch -> earlier.all().addAll(batch.all()));
+    void add(ByteSlice key, KeyWrites later) {
+        if (!later.all().isEmpty()) {
+            batches.computeIfAbsent(key, _ -> new ArrayList<>()).add(later);
+        }
     }
 
     /// Returns whether a key of the range is written in a family.
     boolean hasAnyIn(KeyRange range, Family family) {
-        return writes.keySet().stream()
+        return batches.keySet().stream()
                 .filter(range::contains)
-                .anyMatch(key -> of(key).stream().anyMatch(write -> write.family() == family));
+                .flatMap(key -> of(key).stream())
+                .anyMatch(
+                        batch -> batch.all().stream().anyMatch(write -> write.family() == family));
     }
 
     /// Returns the value that a transaction puts into DEFAULT here; null if there is none.
     @Nullable ByteSlice value(ByteSlice key, Timestamp start) {
-        for (EngineBatch.Write write : of(key)) {
-            if (write.family() == Family.DEFAULT
-                    && write.value() != null
-                    && VersionKey.timestamp(write.key()).equals(start)) {
-                return write.value();
+        for (KeyWrites batch : of(key)) {
+            for (EngineBatch.Write write : batch.all()) {
+                if (write.family() == Family.DEFAULT
+                        && write.value() != null
+                        && VersionKey.timestamp(write.key()).equals(start)) {
+                    return write.value();
+                }
             }
         }
         return null;
@@ -62,22 +58,30 @@ final class AssumedCommits {
 
     /// The key's value in LOCK after these commits.
     @Nullable ByteSlice locks(ByteSlice key, @Nullable ByteSlice stored) {
-        ByteSlice locks = stored;
-        for (EngineBatch.Write write : of(key)) {
-            if (write.family() == Family.LOCK) {
-                locks = write.value();
+        List<KeyWrites> all = of(key);
+        for (int i = all.size() - 1; i >= 0; i--) {
+            List<EngineBatch.Write> writes = all.get(i).all();
+            for (int j = writes.size() - 1; j >= 0; j--) {
+                if (writes.get(j).family() == Family.LOCK) {
+                    return writes.get(j).value();
+                }
             }
         }
-        return locks;
+        return stored;
     }
 
     /// The key's newest record that matches. Of two at one timestamp, the later write includes the earlier one.
     @Nullable Version find(ByteSlice key, Predicate<Version> matches) {
         Version newest = null;
-        for (KeyWrites batch : writesOf(key).batches()) {
-            for (Version version : batch.versions()) {
-                if (matches.test(version)
-                        && (newest == null || !newest.at().isAfter(version.at()))) {
+        // Later batches usually have newer records, so the predicate is rarely tested after a
+        // match.
+        List<KeyWrites> all = of(key);
+        for (int i = all.size() - 1; i >= 0; i--) {
+            List<Version> versions = all.get(i).versions();
+            for (int j = versions.size() - 1; j >= 0; j--) {
+                Version version = versions.get(j);
+                if ((newest == null || version.at().isAfter(newest.at()))
+                        && matches.test(version)) {
                     newest = version;
                 }
             }
@@ -88,21 +92,31 @@ final class AssumedCommits {
     /// The [entry][NewestSection] of the key's newest PUT or DELETE up to a timestamp.
     ///
     /// @param stored the snapshot's answer, which is returned unless a change here is as new
-    /// @param counts selects the changes here, by their encoded records
+    /// @param counts selects the changes here
     @Nullable ByteSlice changeAt(
-            ByteSlice key, Timestamp at, @Nullable ByteSlice stored, Predicate<ByteSlice> counts) {
+            ByteSlice key,
+            Timestamp at,
+            @Nullable ByteSlice stored,
+            Predicate<WriteRecord> counts) {
+        List<KeyWrites> all = of(key);
+        if (all.isEmpty()) {
+            return stored;
+        }
         Timestamp newestAt = stored == null ? Timestamp.ZERO : NewestSection.commit(stored);
         ByteSlice newest = stored == null ? null : NewestSection.record(stored);
         boolean isStored = true;
-        for (EngineBatch.Write write : of(key)) {
-            ByteSlice record = write.value();
-            if (write.family() == Family.WRITE && record != null && WriteRecord.isChange(record)) {
-                Timestamp commit = VersionKey.timestamp(write.key());
-                if (!commit.isAfter(at) && !commit.isBefore(newestAt) && counts.test(record)) {
+        for (int i = 0; i < all.size(); i++) {
+            List<KeyWrites.Change> changes = all.get(i).changes();
+            for (int j = 0; j < changes.size(); j++) {
+                KeyWrites.Change change = changes.get(j);
+                Timestamp commit = change.version().at();
+                if (!commit.isAfter(at)
+                        && !commit.isBefore(newestAt)
+                        && counts.test(change.version().record())) {
                     newest =
                             newest != null && commit.equals(newestAt)
-                                    ? rewritten(newest, record)
-                                    : record;
+                                    ? rewritten(newest, change.encoded())
+                                    : change.encoded();
                     newestAt = commit;
                     isStored = false;
                 }
@@ -119,11 +133,10 @@ final class AssumedCommits {
                 : later;
     }
 
-    private List<EngineBatch.Write> of(ByteSlice key) {
-        return writesOf(key).all();
-    }
-
-    private Writes writesOf(ByteSlice key) {
-        return writes.isEmpty() ? Writes.NONE : writes.getOrDefault(key, Writes.NONE);
+    /// Unlike `List.of()`, the empty list of `Collections` allocates no iterator.
+    private List<KeyWrites> of(ByteSlice key) {
+        return batches.isEmpty()
+                ? Collections.emptyList()
+                : batches.getOrDefault(key, Collections.emptyList());
     }
 }

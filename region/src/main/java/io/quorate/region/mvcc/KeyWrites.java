@@ -15,8 +15,13 @@ import org.jspecify.annotations.Nullable;
 public final class KeyWrites {
     static final KeyWrites NONE = new KeyWrites(List.of());
 
+    /// A PUT or DELETE, with its encoded record.
+    record Change(Version version, ByteSlice encoded) {}
+
+    private record Decoded(List<Version> versions, List<Change> changes) {}
+
     private final List<Write> writes;
-    private volatile @Nullable List<Version> versions;
+    private volatile @Nullable Decoded decoded;
 
     KeyWrites(List<Write> writes) {
         this.writes = writes;
@@ -29,19 +34,32 @@ public final class KeyWrites {
 
     /// Returns the commit and rollback records, in their order.
     List<Version> versions() {
-        List<Version> decoded = versions;
-        if (decoded == null) {
-            decoded = new ArrayList<>(1);
+        return decoded().versions();
+    }
+
+    /// Returns the records that change the value, in their order.
+    List<Change> changes() {
+        return decoded().changes();
+    }
+
+    private Decoded decoded() {
+        Decoded records = decoded;
+        if (records == null) {
+            records = new Decoded(new ArrayList<>(1), new ArrayList<>(1));
             for (Write write : writes) {
                 ByteSlice record = write.value();
                 if (write.family() == Family.WRITE && record != null) {
-                    decoded.add(
+                    Version version =
                             new Version(
-                                    VersionKey.timestamp(write.key()), WriteRecord.decode(record)));
+                                    VersionKey.timestamp(write.key()), WriteRecord.decode(record));
+                    records.versions().add(version);
+                    if (WriteRecord.isChange(record)) {
+                        records.changes().add(new Change(version, record));
+                    }
                 }
             }
-            versions = decoded;
+            decoded = records;
         }
-        return decoded;
+        return records;
     }
 }

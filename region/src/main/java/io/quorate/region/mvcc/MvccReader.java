@@ -55,6 +55,9 @@ public final class MvccReader implements AutoCloseable {
     private PendingWrites pending = PendingWrites.NONE;
     private DecidedLocks decided = DecidedLocks.NONE;
 
+    /// By key: the writes of each entry of `pending`.
+    private Map<ByteSlice, List<KeyWrites>> tailWrites = Map.of();
+
     /// By key: the versions that [#assumeQueue] shows, in the order of the queue.
     private Map<ByteSlice, List<Version>> queuedVersions = Map.of();
 
@@ -178,11 +181,13 @@ public final class MvccReader implements AutoCloseable {
         if (tail.isEmpty()) {
             return;
         }
+        tailWrites = new HashMap<>();
         tail.byKey()
                 .forEach((key, entries) -> {
                     List<KeyWrites> writes = new ArrayList<>(entries.size());
                     entries.forEach(entry -> writes.add(entry.writesOf(key)));
-                    assumed.add(key, writes);
+                    writes.forEach(batch -> assumed.add(key, batch));
+                    tailWrites.put(key, writes);
                 });
     }
 
@@ -228,10 +233,10 @@ public final class MvccReader implements AutoCloseable {
         if (pending.isEmpty() && queuedVersions.isEmpty()) {
             return List.of();
         }
-        List<PendingEntry> entries = pending.of(key);
+        List<KeyWrites> entries = tailWrites.getOrDefault(key, List.of());
         List<Version> versions = new ArrayList<>(entries.size());
-        for (PendingEntry entry : entries) {
-            for (Version version : entry.writesOf(key).versions()) {
+        for (KeyWrites entry : entries) {
+            for (Version version : entry.versions()) {
                 WriteRecord record = version.record();
                 if (!isDecided(key, record.start())
                         || !record.sharers().stream().allMatch(each -> isDecided(key, each))) {
@@ -263,7 +268,7 @@ public final class MvccReader implements AutoCloseable {
                         key,
                         Timestamp.MAX,
                         newestChange(key),
-                        record -> isDecided(key, WriteRecord.decode(record).start())));
+                        record -> isDecided(key, record.start())));
     }
 
     private boolean isDecided(ByteSlice key, Timestamp start) {
@@ -272,7 +277,7 @@ public final class MvccReader implements AutoCloseable {
 
     /// Shows a key to commands as if the commit of one of its locks were in the snapshot.
     public void assume(ByteSlice key, EngineBatch commit) {
-        assumed.add(key, List.of(new KeyWrites(commit.writes())));
+        assumed.add(key, new KeyWrites(commit.writes()));
     }
 
     /// The entry of the key's newest PUT or DELETE in the snapshot.
@@ -479,14 +484,12 @@ public final class MvccReader implements AutoCloseable {
     /// Whether the tail has a PUT or DELETE of the key at or after a timestamp. A command meets one
     /// when it adds a sharer to the record of a pending change.
     private boolean hasPendingChangeFrom(ByteSlice key, Timestamp least) {
-        List<PendingEntry> entries = pending.of(key);
-        for (int i = 0; i < entries.size(); i++) {
-            for (EngineBatch.Write write : entries.get(i).writesOf(key).all()) {
-                ByteSlice record = write.value();
-                if (write.family() == Family.WRITE
-                        && record != null
-                        && WriteRecord.isChange(record)
-                        && !VersionKey.timestamp(write.key()).isBefore(least)) {
+        if (tailWrites.isEmpty()) {
+            return false;
+        }
+        for (KeyWrites entry : tailWrites.getOrDefault(key, List.of())) {
+            for (KeyWrites.Change change : entry.changes()) {
+                if (!change.version().at().isBefore(least)) {
                     return true;
                 }
             }
