@@ -172,8 +172,12 @@ final class RootFork implements LeafTransactions.Fork {
                 return false;
             }
         }
-        return delta.lookups().stream()
-                .allMatch(range -> buffer.isWrittenOnlyBetween(range, writesBegin, writesEnd));
+        for (KeyRange range : delta.lookups()) {
+            if (!buffer.isWrittenOnlyBetween(range, writesBegin, writesEnd)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Takes the KEY SHARE locks on reference tables that a pessimistic leaf has left to its root. False if this node cannot grant one.

@@ -2,6 +2,7 @@ package io.quorate.raftstore.api;
 
 import io.quorate.common.env.NodeId;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A group as this replica sees it.
@@ -21,5 +22,26 @@ public record GroupStatus(
         Membership members) {
     public List<NodeId> voters() {
         return members.voters();
+    }
+
+    /// Written out, because the derived method is slow until the optimizing compiler inlines it.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GroupStatus that
+                && lastIndex == that.lastIndex
+                && commitIndex == that.commitIndex
+                && appliedIndex == that.appliedIndex
+                && term == that.term
+                && leading == that.leading
+                && group.equals(that.group)
+                && Objects.equals(leader, that.leader)
+                && Objects.equals(heir, that.heir)
+                && Objects.equals(returned, that.returned)
+                && Objects.equals(members, that.members);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * group.hashCode() + Long.hashCode(lastIndex);
     }
 }

@@ -257,12 +257,7 @@ public final class GroupHandle implements LocalGroup {
 
     /// For the loop, before anything of its round leaves the store.
     void show(GroupStatus newStatus) {
-        // Nearly every round moves an index, which is cheaper to compare than the whole record.
-        GroupStatus shown = status;
-        if (newStatus.lastIndex() != shown.lastIndex()
-                || newStatus.commitIndex() != shown.commitIndex()
-                || newStatus.appliedIndex() != shown.appliedIndex()
-                || !newStatus.equals(shown)) {
+        if (!newStatus.equals(status)) {
             status = newStatus;
             changes.mark(id());
         }

@@ -92,8 +92,16 @@ final class LogTail {
     }
 
     private void retain(long low, long high) {
-        batches.removeIf(batch -> batch.end() <= low || batch.first() >= high);
-        batches.replaceAll(batch -> batch.clip(low, high));
+        int kept = 0;
+        for (int i = 0; i < batches.size(); i++) {
+            Batch batch = batches.get(i);
+            if (batch.end() > low && batch.first() < high) {
+                batches.set(kept++, batch.clip(low, high));
+            }
+        }
+        while (batches.size() > kept) {
+            batches.removeLast();
+        }
         cached = List.of();
     }
 

@@ -2,6 +2,7 @@ package io.quorate.tso.api;
 
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.internal.TimestampLayout;
+import org.jspecify.annotations.Nullable;
 
 /// A moment in the one order of the cluster: 46 bits of milliseconds since 1970, then 18 logical
 /// bits. The oracle hands out even values only; a commit timestamp that a region computes by itself is
@@ -54,5 +55,16 @@ public record Timestamp(@Fixed long value) implements Comparable<Timestamp> {
     @Override
     public String toString() {
         return "@" + value;
+    }
+
+    /// Written out, because the derived method is slow until the optimizing compiler inlines it.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Timestamp that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(value);
     }
 }

@@ -444,7 +444,12 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// Records a granted claim.
     private Hold adopt(LocalClaim claim) {
-        Hold hold = holds.computeIfAbsent(new Key(claim.tag(), claim.mode()), _ -> new Hold(claim));
+        Key key = new Key(claim.tag(), claim.mode());
+        Hold hold = holds.get(key);
+        if (hold == null) {
+            hold = new Hold(claim);
+            holds.put(key, hold);
+        }
         hold.claim = claim;
         if (claim.mode() != TableLockMode.READ) {
             Fence fence = fenceOf(claim);

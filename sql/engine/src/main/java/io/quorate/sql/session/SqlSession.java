@@ -384,19 +384,21 @@ public final class SqlSession implements ReplicationSession {
 
     /// As [#audited], for an analysis. If that fails, it waits for a change of its tables and runs again.
     private <T> T analysed(String sql, Supplier<T> analysis) {
-        return audited(
-                sql,
-                () ->
-                        transactions
-                                .analysis()
-                                .retrying(() -> {
-                                    try {
-                                        return analysis.get();
-                                    } catch (QuorateException error) {
-                                        activity.startTimeout();
-                                        throw error;
-                                    }
-                                }));
+        try {
+            return transactions
+                    .analysis()
+                    .retrying(() -> {
+                        try {
+                            return analysis.get();
+                        } catch (QuorateException error) {
+                            activity.startTimeout();
+                            throw error;
+                        }
+                    });
+        } catch (QuorateException refused) {
+            audit.refused(sql);
+            throw refused;
+        }
     }
 
     /// Runs a step that precedes a statement's execution, and tells the audit log if it fails.

@@ -6,6 +6,7 @@ import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The tables that a statement's functions and triggers used in one run, by oid. The lists are sorted.
 ///
@@ -25,6 +26,16 @@ public record NestedTables(
     public record Lock(long table, TableLockMode mode) {
         public LockTag tag() {
             return LockTag.relation(table);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Lock that && table == that.table && mode == that.mode;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * Long.hashCode(table) + mode.ordinal();
         }
     }
 
@@ -46,5 +57,22 @@ public record NestedTables(
             }
         }
         return tables;
+    }
+
+    /// Written out, because the derived method is slow until the optimizing compiler inlines it.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NestedTables that
+                && ranStatements == that.ranStatements
+                && writes == that.writes
+                && locksOnDemand == that.locksOnDemand
+                && changed.equals(that.changed)
+                && scanned.equals(that.scanned)
+                && locks.equals(that.locks);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * changed.hashCode() + scanned.hashCode();
     }
 }

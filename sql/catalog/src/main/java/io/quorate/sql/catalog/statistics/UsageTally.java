@@ -77,7 +77,9 @@ public final class UsageTally {
             return List.of();
         }
         List<Count> taken = new ArrayList<>(kept.size());
-        kept.forEach((counter, value) -> taken.add(new Count(counter, value[0])));
+        for (Map.Entry<UsageCounter, long[]> each : kept.entrySet()) {
+            taken.add(new Count(each.getKey(), each.getValue()[0]));
+        }
         kept.clear();
         return taken;
     }

@@ -51,7 +51,10 @@ public final class KeyLeaders {
 
     /// The home of the statements that routines have run.
     public @Nullable Home of(List<PlanKeys.Run> runs, CallContext call) {
-        boolean namesKeys = runs.stream().anyMatch(run -> run.keys().namesKeys());
+        boolean namesKeys = false;
+        for (PlanKeys.Run run : runs) {
+            namesKeys |= run.keys().namesKeys();
+        }
         List<KeyRange> ranges = new ArrayList<>();
         for (PlanKeys.Run run : runs) {
             if (run.keys().namesKeys() == namesKeys) {

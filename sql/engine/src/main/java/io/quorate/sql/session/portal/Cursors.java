@@ -227,7 +227,12 @@ public final class Cursors implements PortalOwner, TransactionListener {
 
     /// Whether a cursor of DECLARE or OPEN is open.
     public boolean hasDeclared() {
-        return open.values().stream().anyMatch(entry -> entry.portal() instanceof DeclaredCursor);
+        for (Entry entry : open.values()) {
+            if (entry.portal() instanceof DeclaredCursor) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public void closeAll() {
@@ -248,6 +253,9 @@ public final class Cursors implements PortalOwner, TransactionListener {
 
     @Override
     public void endTransaction(boolean committed) {
+        if (open.isEmpty()) {
+            return;
+        }
         closeIf(entry ->
                 committed
                         ? entry.lifetime() == Lifetime.TRANSACTION

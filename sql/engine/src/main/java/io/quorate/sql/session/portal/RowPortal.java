@@ -168,9 +168,9 @@ public final class RowPortal implements QueryPortal {
 
     private String tag() {
         return switch (plan().physical().kind()) {
-            case SELECT -> "SELECT " + returnedRows;
+            case SELECT -> returnedRows == 1 ? "SELECT 1" : "SELECT " + returnedRows;
             case INSERT -> "INSERT 0 " + affectedRows;
-            case UPDATE -> "UPDATE " + affectedRows;
+            case UPDATE -> affectedRows == 1 ? "UPDATE 1" : "UPDATE " + affectedRows;
             case DELETE -> "DELETE " + affectedRows;
             case MERGE -> "MERGE " + affectedRows;
         };

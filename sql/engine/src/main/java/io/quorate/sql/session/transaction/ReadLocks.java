@@ -202,8 +202,10 @@ public final class ReadLocks {
 
     /// As [#beginWriting], before a statement is forwarded. Returns false where that might wait.
     public boolean tryBeginWriting() {
-        if (!unchecked.values().stream().allMatch(Read::isLocked)) {
-            return false;
+        for (Read read : unchecked.values()) {
+            if (!read.isLocked()) {
+                return false;
+            }
         }
         beginWriting();
         return true;
