@@ -2,6 +2,7 @@ package io.quorate.sql.exec.expression;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Timing;
@@ -91,6 +92,13 @@ final class BatchingRules {
         }
         if (node instanceof PlanNode.StreamAggregate stream) {
             return looksAhead(stream.aggregate(), isInputPure);
+        }
+        if (node instanceof PlanNode.HashJoin join) {
+            return isInputPure
+                    && (join.kind() == JoinKind.SEMI || join.kind() == JoinKind.ANTI)
+                    && join.left().rows() < join.right().rows()
+                    && Stream.concat(join.leftKeys().stream(), join.rightKeys().stream())
+                            .allMatch(key -> isRepeatable(key.expr()));
         }
         if (node instanceof PlanNode.LateralJoin join) {
             return isInputPure

@@ -5,11 +5,15 @@ import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.GroupKey;
 import io.quorate.sql.exec.runtime.JoinKeys;
+import io.quorate.sql.exec.runtime.Lookahead;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.vector.Column;
+import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the right rows by a hash table over their keys.
@@ -33,7 +37,15 @@ public final class HashJoinOperator extends JoinOperator {
     private int last;
 
     public HashJoinOperator(PlanNode.HashJoin node, Frame frame) {
-        this(node, frame.operator(node.left()), frame.operator(node.right()), frame);
+        Operator left = frame.lookingAhead(node, frame.operator(node.left()));
+        Operator right = frame.operator(node.right());
+        this(
+                node,
+                left,
+                left instanceof Lookahead ahead
+                        ? new SemiJoinReducer(node, ahead, right, frame)
+                        : right,
+                frame);
     }
 
     HashJoinOperator(PlanNode.HashJoin node, Operator left, Operator right, Frame frame) {
@@ -51,15 +63,15 @@ public final class HashJoinOperator extends JoinOperator {
         this.rightKeys = frame.evaluators(node.rightKeys());
         this.types = GroupKey.types(node.keyTypes());
         this.keys = new KeyedEntries(types);
-        this.isNumbered = types.length == 1 && isNumber(0);
+        this.isNumbered = types.length == 1 && isNumber(types[0]);
         this.indexBytes =
                 RowRings.BYTES
                         + (isNumbered ? NumberedEntries.BYTES : KeyedEntries.bytesOf(types.length));
         this.frame = frame;
     }
 
-    private boolean isNumber(int key) {
-        return Column.isNumber(types[key]) && types[key].kind() != TypeKind.BOOL;
+    private static boolean isNumber(SqlType type) {
+        return Column.isNumber(type) && type.kind() != TypeKind.BOOL;
     }
 
     @Override
@@ -128,11 +140,21 @@ public final class HashJoinOperator extends JoinOperator {
 
     @Override
     void restrictLeft(Operator left) {
-        for (int i = 0; i < types.length; i++) {
-            if (node.leftKeys().get(i).expr() instanceof Expr.ColumnRef column
+        restrict(
+                left, node.leftKeys(), node.keyTypes(), i -> isNumbered ? numbers : keys.numbers(i));
+    }
+
+    /// Tells one side of a join which numbers the other side has for each of its key columns.
+    static void restrict(
+            Operator side,
+            List<Scalar> sideKeys,
+            List<SqlType> keyTypes,
+            IntFunction<JoinKeys.Numbers> numbersOfKey) {
+        for (int i = 0; i < sideKeys.size(); i++) {
+            if (sideKeys.get(i).expr() instanceof Expr.ColumnRef column
                     && Column.isNumber(column.type())
-                    && isNumber(i)) {
-                left.restrict(column.slot(), new JoinKeys(isNumbered ? numbers : keys.numbers(i)));
+                    && isNumber(keyTypes.get(i))) {
+                side.restrict(column.slot(), new JoinKeys(numbersOfKey.apply(i)));
             }
         }
     }

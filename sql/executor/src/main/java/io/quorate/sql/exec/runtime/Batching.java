@@ -66,7 +66,8 @@ public final class Batching {
         sequenceColumns.put(node, position);
     }
 
-    /// Whether the node invokes a correlated plan for each row of an input that a [Lookahead] may read.
+    /// Whether the node invokes a correlated plan for each row of an input that a [Lookahead] may read,
+    /// or is a join that can use the keys of that input.
     public boolean looksAhead(PlanNode node) {
         return !lookingAhead.isEmpty() && lookingAhead.containsKey(node);
     }

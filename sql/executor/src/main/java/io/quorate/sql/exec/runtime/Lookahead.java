@@ -11,7 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Passes on the rows of an input that has no side effects, and tells the subqueries that are evaluated over a row what
-/// follows it. It reads ahead only when one asks. An error that it meets there is thrown when its row's turn has come.
+/// follows it. A join may ask for the keys of all its rows. It reads ahead only when one of them asks. An error that it
+/// meets there is thrown when its row's turn has come.
 public final class Lookahead implements Operator {
     /// Of the rows that are read ahead, and of the arguments that are computed from them.
     private static final long BYTES_MAX = 1 << 20;
@@ -91,16 +92,42 @@ public final class Lookahead implements Operator {
                                 count,
                                 givenRows <= expectedRows ? expectedRows - givenRows : givenRows);
         readAhead(wanted);
+        return valuesOf(ahead, arguments, wanted);
+    }
+
+    /// Computes expressions for the current row and all that follow. Returns null if more than
+    /// `rowsMax` follow, if they take too much memory, or if one of them raises an error.
+    ///
+    /// @param expressions without side effects
+    public @Nullable List<@Nullable Object[]> valuesOfAllRows(
+            Evaluator[] expressions, long rowsMax) {
+        // The rows of a later FETCH depend on the settings at that time.
+        if (current == null || frame.run().mayStopEarly()) {
+            return null;
+        }
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        rows.add(current);
+        readAhead(rowsMax + 1);
+        if (!isDrained || failure != null) {
+            return null;
+        }
+        rows.addAll(ahead);
+        List<@Nullable Object[]> values = valuesOf(rows, expressions, rows.size());
+        return values.size() == rows.size() ? values : null;
+    }
+
+    private List<@Nullable Object[]> valuesOf(
+            Iterable<@Nullable Object[]> rows, Evaluator[] arguments, long wanted) {
         List<@Nullable Object[]> upcoming = new ArrayList<>();
         long bytes = 0;
-        for (@Nullable Object[] row : ahead) {
+        for (@Nullable Object[] row : rows) {
             if (upcoming.size() == wanted || bytes >= BYTES_MAX) {
                 break;
             }
             try {
                 upcoming.add(Evaluator.all(arguments, frame, row));
             } catch (QuorateException _) {
-                // It is raised again if the subquery is evaluated for that row.
+                // It is raised again if the expression is evaluated for that row.
                 break;
             }
             bytes += ValueSize.ofRow(upcoming.getLast());

@@ -260,7 +260,15 @@ final class JoinEstimator {
                 hashKeys(left, right, condition) > 0
                         ? CostModel.hashJoin(outerRows, innerRows)
                         : CostModel.nestedLoop(outerRows, innerRows);
-        return left.cost() + right.cost() + own.total();
+        return left.cost() + (right.cost() + own.total()) * rightShare(left, right);
+    }
+
+    /// Returns how much of its right side a join is expected to read. A semi-join or anti-join with
+    /// a smaller left side ends at the last of n first matches, which lies n/(n + 1) into the right
+    /// side, and reads nothing for no left row. So a costly subquery comes after the selective joins.
+    private double rightShare(JoinTree left, JoinTree right) {
+        boolean needsOneMatch = kindOf(right) == JoinKind.SEMI || kindOf(right) == JoinKind.ANTI;
+        return needsOneMatch && left.rows() < right.rows() ? left.rows() / (left.rows() + 1) : 1;
     }
 
     private int hashKeys(JoinTree left, JoinTree right, BitSet condition) {
