@@ -213,6 +213,8 @@ public sealed interface PlanNode {
     ///
     /// @param right reads the keys as [BatchKeys], and has no side effects
     /// @param leftKeys and `rightKeys` as in [HashJoin]
+    /// @param numbersRows whether the only key is the number of the left row instead. `leftKeys` then
+    ///     follow it in [BatchKeys], and a right row has it behind its `rightWidth` columns
     /// @param residual over both rows; null for none
     /// @param wholeView the scan within `right` that returns all rows of a system view if it is run without keys; null for none
     record BatchedJoin(
@@ -220,6 +222,7 @@ public sealed interface PlanNode {
             PlanNode left,
             PlanNode right,
             @Nullable PlanNode wholeView,
+            boolean numbersRows,
             List<Scalar> leftKeys,
             List<Scalar> rightKeys,
             List<SqlType> keyTypes,

@@ -38,9 +38,6 @@ class IndexedComparisonsTest {
 
     private static final int KEYS_MAX = FILLER_ROWS / 4;
 
-    private static final String JOIN_BY_LIST =
-            "SELECT pad FROM (VALUES ($1, $2), ($2, $3)) o (v, w) JOIN t ON {k IN (v, w)}";
-
     /// Each has its condition in braces. The table is `t`, with indexes on `k` and on `j`.
     private static final List<String> FORMS =
             List.of(
@@ -58,6 +55,8 @@ class IndexedComparisonsTest {
                     "SELECT pad FROM t WHERE {$2 IN (k, j)}",
                     "SELECT pad FROM t WHERE {k = ANY (ARRAY[$1, $2, $3])}",
                     "SELECT pad FROM t WHERE {k <> ALL (ARRAY[$1, $2, $3, $1, $2, $3, $1, $2, $3])}",
+                    "SELECT id FROM t WHERE {k < ANY (ARRAY[$2, $3, $1])}",
+                    "SELECT id FROM t WHERE {k >= ANY (ARRAY[$2, $3, $1])}",
                     "SELECT pad FROM t WHERE {k = $1 OR k = $2 OR k = $3}",
                     "SELECT pad FROM t WHERE {k = $1 OR j = $2}",
                     "SELECT pad FROM t WHERE {k IN (VALUES ($1), ($2), ($3))}",
@@ -68,7 +67,9 @@ class IndexedComparisonsTest {
                     "SELECT pad FROM t WHERE {(k, id % 2) IN (VALUES ($1, 0), ($2, 1), ($3, 1))}",
                     "SELECT pad FROM (VALUES ($1), ($2), ($3)) o (v) JOIN t ON {k = v}",
                     "SELECT pad FROM (VALUES ($1), ($2), ($3)) o (v) LEFT JOIN t ON {v = k}",
-                    JOIN_BY_LIST,
+                    "SELECT pad FROM (VALUES ($1, $2), ($2, $3)) o (v, w) JOIN t ON {k IN (v, w)}",
+                    "SELECT pad FROM (VALUES ($1, $2), ($2, $3)) o (v, w) LEFT JOIN t ON {k = v OR j = w}",
+                    "SELECT id FROM (VALUES ($1, $2), ($2, $3)) o (v, w) JOIN t ON {k BETWEEN v AND w}",
                     "SELECT EXISTS (SELECT FROM t WHERE {k = v}) FROM (VALUES ($1), ($2), ($3)) o (v)",
                     "SELECT count(*) FROM t a JOIN (SELECT unnest(ARRAY[$1, $2, $3]) v) o ON {a.u = v}");
 
@@ -130,7 +131,7 @@ class IndexedComparisonsTest {
                     for (int i = 0; i < rounds * FORMS.size(); i++) {
                         if (chance.in100(PERCENT)) {
                             String form = FORMS.get(i % FORMS.size());
-                            useTable(family, column, layoutFor(form, chance));
+                            useTable(family, column, chance.oneOf(List.of(Layout.values())));
                             check(family, value, form, chance);
                         }
                     }
@@ -139,13 +140,6 @@ class IndexedComparisonsTest {
         }
         assertThat(String.join("\n", faults)).isEmpty();
         assertThat(counted).isGreaterThan(10 * PERCENT);
-    }
-
-    /// Only an equality leads a join into the indexes of partitions, as the manual says.
-    private static Layout layoutFor(String form, Chance chance) {
-        return form.equals(JOIN_BY_LIST)
-                ? chance.oneOf(List.of(Layout.INDEXED, Layout.UNIQUE))
-                : chance.oneOf(List.of(Layout.values()));
     }
 
     /// Puts the table's schema on the search path, and creates both at their first use.

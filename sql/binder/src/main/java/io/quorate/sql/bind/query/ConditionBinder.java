@@ -324,17 +324,25 @@ final class ConditionBinder {
         List<Expr> children = new ArrayList<>();
         children.add(
                 coercer.toArgument(
-                        asNamed(operand, common, position),
+                        asListed(operand, common, values.size(), position),
                         equality.argumentTypes().getFirst(),
                         position));
         for (Expr value : values) {
             children.add(
                     coercer.toArgument(
-                            asNamed(value, common, position),
+                            asListed(value, common, values.size(), position),
                             equality.argumentTypes().getLast(),
                             position));
         }
         return new Expr.InList(equality, children, list.negated());
+    }
+
+    /// Reads a literal in a list of several values as their composite type. The operator takes any
+    /// record, and so cannot read it.
+    private Expr asListed(Expr value, SqlType common, int count, int position) {
+        return count > 1 && common.kind() == TypeKind.RECORD && Coercer.isUnknown(value)
+                ? coercer.toArgument(value, common, position)
+                : asNamed(value, common, position);
     }
 
     /// Arrays have operators only within one type.
@@ -390,11 +398,15 @@ final class ConditionBinder {
     private Expr inRows(Condition.InList list, Compound.Row operand) {
         List<Expr> equalities = new ArrayList<>();
         for (Expression value : list.values()) {
-            if (!(value instanceof Compound.Row row)) {
-                throw Errors.unsupported("a row compared with a single value", value.position());
-            }
+            int position = list.position();
             equalities.add(
-                    rows(new OperatorName("=", list.position()), operand, row, list.position()));
+                    value instanceof Compound.Row row
+                            ? rows(new OperatorName("=", position), operand, row, position)
+                            : compare(
+                                    "=",
+                                    expressions.bind(operand),
+                                    expressions.bind(value),
+                                    position));
         }
         return anyOf(equalities, list.negated());
     }

@@ -61,6 +61,7 @@ public final class BatchedJoinOperator implements Operator {
     private int batched;
     private long waitingBytes;
     private int batchRows = FIRST_BATCH_ROWS;
+    private long leftRowCount;
     private boolean leftDone;
     private boolean reusesRows;
 
@@ -152,7 +153,8 @@ public final class BatchedJoinOperator implements Operator {
             if (match == null) {
                 return null;
             }
-            @Nullable Object[] both = RowArrays.joined(row, match);
+            @Nullable Object[] both = Arrays.copyOf(row, row.length + node.rightWidth());
+            System.arraycopy(match, 0, both, row.length, node.rightWidth());
             if (frame.passes(node.residual(), both)) {
                 return both;
             }
@@ -244,10 +246,13 @@ public final class BatchedJoinOperator implements Operator {
                 return;
             }
             @Nullable Object[] key = Evaluator.all(leftKeys, frame, row);
+            boolean mayMatch = node.numbersRows() || !GroupKey.hasNull(key);
+            if (node.numbersRows()) {
+                // A key is compared only by as many values as it has types.
+                key = RowArrays.joined(new Object[] {leftRowCount++}, key);
+            }
             long bytes = ValueSize.ofRow(row) + ValueSize.ofRow(key);
-            waiting.add(
-                    new LeftRow(
-                            row, GroupKey.hasNull(key) ? null : new GroupKey(types, key), bytes));
+            waiting.add(new LeftRow(row, mayMatch ? new GroupKey(types, key) : null, bytes));
             waitingBytes += bytes;
         }
     }

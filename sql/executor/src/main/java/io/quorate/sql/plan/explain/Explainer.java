@@ -157,7 +157,11 @@ final class Explainer {
                 guard(join.access().guard(), both);
             }
             case PlanNode.BatchedJoin join -> {
-                line("Batch Cond", equalities(join, join.leftKeys(), join.rightKeys()));
+                if (join.numbersRows()) {
+                    list("Batch Key", texts(join.leftKeys(), names(join.left())));
+                } else {
+                    line("Batch Cond", equalities(join, join.leftKeys(), join.rightKeys()));
+                }
                 text(join.residual(), "Join Filter", pairNames(join), subplans);
             }
             case PlanNode.LateralJoin join ->
@@ -396,7 +400,13 @@ final class Explainer {
             case PlanNode.MergeJoin merge -> names(merge.join());
             case PlanNode.OrderedJoin ordered -> names(ordered.join());
             case PlanNode.NestedLoop join -> joinNames(join.kind(), join);
-            case PlanNode.BatchedJoin join -> joinNames(join.kind(), join);
+            case PlanNode.BatchedJoin join -> {
+                List<String> all = joinNames(join.kind(), join);
+                boolean hasNumber =
+                        join.numbersRows()
+                                && (join.kind() == JoinKind.INNER || join.kind() == JoinKind.LEFT);
+                yield hasNumber ? all.subList(0, all.size() - 1) : all;
+            }
             case PlanNode.BatchKeys keys -> numbered("key", keys.width());
             case PlanNode.LateralJoin join -> joinNames(join.kind(), join);
             case PlanNode.LookupJoin join -> {

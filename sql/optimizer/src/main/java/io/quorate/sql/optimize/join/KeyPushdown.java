@@ -175,15 +175,18 @@ public final class KeyPushdown {
         return equality == null ? -1 : equality.slot() - keyWidth;
     }
 
+    /// Returns a conjunct over the keys and a projection as one over the keys and the projection's input.
+    public static Expr substituted(Expr conjunct, int keyWidth, List<Expr> columns) {
+        return Exprs.rewrite(
+                conjunct,
+                each ->
+                        each instanceof Expr.ColumnRef column && column.slot() >= keyWidth
+                                ? Exprs.shift(columns.get(column.slot() - keyWidth), keyWidth)
+                                : each);
+    }
+
     private @Nullable Expr substituted(Expr conjunct, List<Expr> columns) {
-        Expr below =
-                Exprs.rewrite(
-                        conjunct,
-                        each ->
-                                each instanceof Expr.ColumnRef column && column.slot() >= keyWidth
-                                        ? Exprs.shift(
-                                                columns.get(column.slot() - keyWidth), keyWidth)
-                                        : each);
+        Expr below = substituted(conjunct, keyWidth, columns);
         return Exprs.containsSubquery(below) ? null : below;
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import org.apache.calcite.rel.RelNode;
 
 /// One way to find the rows of a join's inner side that match outer rows, without reading all of it.
-sealed interface Lookup permits IndexLookup, SubtreeLookup, ViewLookup {
+sealed interface Lookup permits BatchedLookup, IndexLookup, ViewLookup {
     /// The logical nodes that it reads for so many outer rows: none or one.
     List<RelNode> inputs(double outerRows);
 

@@ -16,9 +16,11 @@ import io.quorate.sql.optimize.rel.Nodes;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.DoubleFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +54,14 @@ final class Lookups implements InputCosts {
                     .toList();
         }
         // Join ordering has already compared such a side with lookups into its inputs.
-        boolean isCandidate =
-                rules.contains(PlannerRule.BATCHED_JOIN) && !JoinBlock.isOrdered(inner);
-        SubtreeLookup lookup =
-                isCandidate ? SubtreeLookup.of(inner, outerWidth, conjuncts, rules, this) : null;
-        return lookup == null ? List.of() : List.of(lookup);
+        if (!rules.contains(PlannerRule.BATCHED_JOIN) || JoinBlock.isOrdered(inner)) {
+            return List.of();
+        }
+        return Stream.of(
+                        SubtreeLookup.of(inner, outerWidth, conjuncts, rules, this),
+                        UnionLookup.of(inner, outerWidth, conjuncts, this))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /// Counts one more restricted subtree, unless there are too many.

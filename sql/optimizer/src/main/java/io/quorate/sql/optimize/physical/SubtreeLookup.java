@@ -17,16 +17,14 @@ import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.optimize.rel.SideEffects;
 import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.DoubleFunction;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the inner side of a join once for each batch of outer rows, restricted to their keys by [KeyPushdown].
-final class SubtreeLookup implements Lookup {
+/// Restricts the inner side of a join to the keys of its equalities, by [KeyPushdown].
+final class SubtreeLookup extends BatchedLookup {
     /// The subtree is planned for all keys together, but what the keys do not restrict is repeated for each batch. So
     /// it is considered only for a few batches.
     private static final double KEYS_MAX = 4 * PlanNode.BatchedJoin.BATCH_ROWS_MAX;
@@ -36,30 +34,26 @@ final class SubtreeLookup implements Lookup {
     private final List<HashJoin.Key> keys;
     private final List<Expr> residual;
     private final KeyPushdown pushdown;
-    private final Lookups lookups;
 
     /// Over the keys followed by the inner row.
-    private final List<Expr> equalities = new ArrayList<>();
-
-    /// The cost of lookups into each table that the keys reach through an index.
-    private final List<DoubleFunction<Cost>> reached = new ArrayList<>();
-
-    /// By the number of outer rows; empty where restricting does not pay.
-    private final Map<Double, List<RelNode>> restricted = new HashMap<>();
+    private final List<Expr> equalities;
 
     private SubtreeLookup(
             RelNode inner,
             int outerWidth,
             List<HashJoin.Key> keys,
+            List<Expr> equalities,
             List<Expr> residual,
-            Set<PlannerRule> rules,
+            KeyPushdown pushdown,
+            List<DoubleFunction<Cost>> reached,
             Lookups lookups) {
+        super(inner, reached, lookups);
         this.inner = inner;
         this.outerWidth = outerWidth;
         this.keys = keys;
+        this.equalities = equalities;
         this.residual = residual;
-        this.pushdown = new KeyPushdown(keys.size(), rules);
-        this.lookups = lookups;
+        this.pushdown = pushdown;
     }
 
     /// Null unless an equality with the outer row reaches an index of one of the subtree's tables.
@@ -92,19 +86,23 @@ final class SubtreeLookup implements Lookup {
                 || residual.stream().anyMatch(Exprs::isVolatile)) {
             return null;
         }
-        SubtreeLookup lookup = new SubtreeLookup(inner, outerWidth, keys, residual, rules, lookups);
+        List<Expr> equalities = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            lookup.equalities.add(
-                    overKeys(passing.get(i), keys.get(i), outerWidth, i, keys.size()));
+            equalities.add(overKeys(passing.get(i), keys.get(i), outerWidth, i, keys.size()));
         }
-        for (KeyPushdown.Target target : lookup.pushdown.targets(inner, lookup.equalities)) {
+        KeyPushdown pushdown = new KeyPushdown(keys.size(), rules);
+        List<DoubleFunction<Cost>> reached = new ArrayList<>();
+        for (KeyPushdown.Target target : pushdown.targets(inner, equalities)) {
             DoubleFunction<Cost> cost =
                     lookups.ofLookups(target.scan(), keys.size(), target.conjuncts());
             if (cost != null) {
-                lookup.reached.add(cost);
+                reached.add(cost);
             }
         }
-        return lookup.reached.isEmpty() ? null : lookup;
+        return reached.isEmpty()
+                ? null
+                : new SubtreeLookup(
+                        inner, outerWidth, keys, equalities, residual, pushdown, reached, lookups);
     }
 
     /// The conjunct with a column of the keys in place of its outer operand.
@@ -115,36 +113,16 @@ final class SubtreeLookup implements Lookup {
     }
 
     @Override
-    public List<RelNode> inputs(double outerRows) {
-        return restricted.computeIfAbsent(outerRows, this::restrict);
+    public Cost estimate(double outerRows) {
+        return outerRows > KEYS_MAX ? Cost.INFINITE : super.estimate(outerRows);
     }
 
-    private List<RelNode> restrict(double outerRows) {
-        if (!estimate(outerRows).isLt(lookups.ofReading(inner)) || !lookups.tryRestrict()) {
-            return List.of();
-        }
+    @Override
+    RelNode restrict(double outerRows) {
         LogicalKeys relation =
                 new LogicalKeys(
                         inner, keys.stream().map(key -> key.outer().type()).toList(), outerRows);
-        return List.of(pushdown.restrict(inner, relation, equalities));
-    }
-
-    @Override
-    public Cost cost(double outerRows) {
-        List<RelNode> inputs = inputs(outerRows);
-        return inputs.isEmpty()
-                ? Cost.INFINITE
-                : CostModel.batchedJoin(outerRows, Metadata.rows(inputs.getFirst()));
-    }
-
-    /// Counts only the lookups that the keys start, so it is a lower bound.
-    @Override
-    public Cost estimate(double outerRows) {
-        Cost cost = CostModel.batchedJoin(outerRows, outerRows);
-        for (DoubleFunction<Cost> table : reached) {
-            cost = cost.plus(table.apply(outerRows));
-        }
-        return outerRows > KEYS_MAX ? Cost.INFINITE : cost;
+        return pushdown.restrict(inner, relation, equalities);
     }
 
     @Override
@@ -162,6 +140,7 @@ final class SubtreeLookup implements Lookup {
                 outer,
                 builder.inOrder(inputs.getFirst()),
                 null,
+                false,
                 builder.compileAll(
                         keys.stream().map(key -> Exprs.replaceColumns(key.outer(), both)).toList()),
                 builder.compileAll(

@@ -127,6 +127,7 @@ record ViewLookup(
                 outer,
                 matches(found, innerKeys, outer.rows(), builder),
                 found,
+                false,
                 builder.compileAll(
                         equalities.stream()
                                 .map(each -> Exprs.replaceColumns(each.outer(), both))

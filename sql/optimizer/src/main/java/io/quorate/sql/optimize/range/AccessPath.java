@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// One way to read the rows of a table that satisfy a predicate: spans of an index in one direction, a search of
 /// inverted indexes, or a union of several of these.
 public final class AccessPath {
+    /// Two unknown bounds are guessed to leave a ninth of the rows. Those of one outer row lie close
+    /// together, so this makes it 0.5%, as in PostgreSQL.
+    private static final double OUTER_RANGE_FACTOR = 0.045;
+
     private final IndexDescriptor index;
     private final List<Span> spans;
     private final @Nullable TermCondition<Expr> search;
@@ -181,7 +185,8 @@ public final class AccessPath {
     public double selectivity(ToDoubleFunction<Expr> estimator) {
         double sum = 0;
         for (Span span : spans) {
-            sum += span.columns().isEmpty() ? 1 : estimator.applyAsDouble(span.predicate());
+            double share = span.columns().isEmpty() ? 1 : estimator.applyAsDouble(span.predicate());
+            sum += span.isBetweenOuterValues() ? share * OUTER_RANGE_FACTOR : share;
         }
         if (skipTo != null) {
             sum *= estimator.applyAsDouble(skipTo.predicate());

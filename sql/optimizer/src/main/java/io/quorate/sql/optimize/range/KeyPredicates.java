@@ -152,7 +152,9 @@ final class KeyPredicates {
                             List.of(any.array()),
                             any.operator().argumentTypes().getLast(),
                             any);
-            case Expr.Call call when call.children().size() == 2 -> call(call, column);
+            case Expr.QuantifiedArray any when ArrayBounds.comparison(any) instanceof Expr.Call call ->
+                    call(call, column, any);
+            case Expr.Call call when call.children().size() == 2 -> call(call, column, call);
             default -> Term.OPAQUE;
         };
     }
@@ -166,7 +168,7 @@ final class KeyPredicates {
                 source);
     }
 
-    private Term call(Expr.Call call, int column) {
+    private Term call(Expr.Call call, int column, Expr source) {
         KeyColumn key = columns.get(column);
         boolean onLeft = key.matches(CollatedExprs.withoutKey(call.children().getFirst()));
         Expr own = call.children().get(onLeft ? 0 : 1);
@@ -199,14 +201,14 @@ final class KeyPredicates {
                             ? given.value()
                             : CollatedExprs.valueOf(
                                     operand, collated.value().type().withTypmod(-1));
-            return compared(column, comparison, List.of(value), value.type().withTypmod(-1), call);
+            return compared(column, comparison, List.of(value), value.type().withTypmod(-1), source);
         }
         return compared(
                 column,
                 comparison,
                 List.of(call.children().get(other)),
                 call.callee().argumentTypes().get(other),
-                call);
+                source);
     }
 
     /// The range of a pattern without a prefix. It is empty for other patterns, and so counts for nothing in estimates.

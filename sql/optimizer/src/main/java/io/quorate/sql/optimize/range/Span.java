@@ -3,6 +3,7 @@ package io.quorate.sql.optimize.range;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.row.KeyComparison;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -77,6 +78,21 @@ record Span(
             }
         }
         return false;
+    }
+
+    /// Whether it ends in a range whose bounds both come from the outer row of a join.
+    boolean isBetweenOuterValues() {
+        return hasOuterBound(KeyComparison.GREATER, KeyComparison.AT_LEAST)
+                && hasOuterBound(KeyComparison.LESS, KeyComparison.AT_MOST);
+    }
+
+    private boolean hasOuterBound(KeyComparison exclusive, KeyComparison inclusive) {
+        return !columns.isEmpty()
+                && has(
+                        columns.size() - 1,
+                        atom ->
+                                (atom.comparison() == exclusive || atom.comparison() == inclusive)
+                                        && !Exprs.slots(atom.operands().getFirst()).isEmpty());
     }
 
     /// Whether it names whole keys of a unique index.
